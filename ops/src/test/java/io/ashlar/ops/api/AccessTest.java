@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.replication.RemoteRow;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,7 +176,9 @@ class AccessTest {
                 String target =
                         path.getKey()
                                 .replaceAll("\\{(snapshot|backup|node|remote)}", "s")
-                                .replaceAll("\\{(job|device)}", FakeCluster.DEVICE)
+                                .replaceAll(
+                                        "\\{(job|device)}",
+                                        MemoryCluster.deviceId(1).value().toString())
                                 .replace("{store}", "main")
                                 .replace("{replication}", "{volume}")
                                 .replaceAll("\\{(schedule|selector|group|point|id)}", "999")

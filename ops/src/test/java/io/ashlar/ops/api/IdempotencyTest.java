@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.OperationRow;
@@ -63,7 +64,7 @@ class IdempotencyTest {
             })
     void aChangeWhoseReplyIsLostSucceedsWithoutASecondEffect(String request) {
         int before = api.cluster.events().size();
-        api.cluster.loseNextReply();
+        api.cluster.on(Command.class).times(1).loseReply();
         keyed.send(request);
         List<NewsRow> events = api.cluster.events();
         List<String> volumes = api.cluster.volumes();
@@ -121,7 +122,7 @@ class IdempotencyTest {
 
     @Test
     void aFailedRequestKeepsTheSnapshotThatItsRepetitionMayHaveReported() {
-        api.cluster.failNext(Query.ReadVolume.class);
+        api.cluster.on(Query.ReadVolume.class).times(1).loseRequest();
 
         keyed.send("POST /v1/volumes/db/snapshots {'name':'new'}")
                 .expectProblem(503, "UNAVAILABLE", "with its key");
@@ -131,7 +132,7 @@ class IdempotencyTest {
 
     @Test
     void aVolumeHasOneJobAtATime() {
-        api.cluster.loseNextReply();
+        api.cluster.on(Command.class).times(1).loseReply();
         keyed.send("POST /v1/volumes/db/flatten").expect(503);
         ApiClient other = api.client("second", Role.VOLUMES, "", Quota.NONE);
 
@@ -167,7 +168,7 @@ class IdempotencyTest {
 
     @Test
     void aJobWhoseInstanceNeverRanItIsStartedAgainByItsKey() {
-        api.cluster.loseNextReply();
+        api.cluster.on(Command.class).times(1).loseReply();
         keyed.send("POST /v1/volumes/db/flatten").expectProblem(503, "UNAVAILABLE", "lost");
         JsonNode job = keyed.send("POST /v1/volumes/db/flatten").expect(202);
         assertEquals("running", job.get("state").asText());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.ops.cli.CommandLines;
+import io.ashlar.ops.cli.CommandRunner;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command line has the abilities of the routes for platform drivers. */
 class PlatformCommandsTest {
+
     private final TestApi api;
 
     PlatformCommandsTest(@TempDir Path store) {
@@ -26,7 +27,7 @@ class PlatformCommandsTest {
     }
 
     private String run(int status, String line) {
-        return CommandLines.run(api.cluster, status, line);
+        return CommandRunner.on(api.cluster).ashlar(status, line).strip();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the drivers of virtual machine platforms need from the API. */
 class PlatformRoutesTest {
+
     private static final String DISK = "/v1/volumes/a-1";
 
     private final TestApi api;
@@ -142,9 +144,9 @@ class PlatformRoutesTest {
     @CsvSource({"1,k,201", "2,k,201", "3,k,201", "2,new,201", "3,new,409"})
     void repeatingAnInterruptedCloneLeavesNoSnapshot(int commands, String key, int status) {
         String clone = "POST " + DISK + "/clone {'name':'a-2'}";
-        api.cluster.failAfter(commands);
+        var outage = api.cluster.on(Command.class).skipping(commands).loseRequest();
         tenant.withKey("k").send(clone).expect(503);
-        api.cluster.failAfter(Integer.MAX_VALUE);
+        outage.end();
         tenant.send("POST " + DISK + "/grow {'size':2097152}").expect(200);
 
         JsonNode answer = tenant.withKey(key).send(clone).expect(status);

@@ -375,7 +375,7 @@ class RequestsTest {
 
     @Test
     void aStreamThatResumesDuringAnOutageEndsWithoutAnErrorStatus() {
-        api.cluster.failNext(Query.ReadNews.class);
+        api.cluster.on(Query.ReadNews.class).times(1).loseRequest();
         HttpResponse<Stream<String>> response =
                 api.admin.with("Last-Event-ID", "1").stream("/v1/events/stream");
         response.body().close();

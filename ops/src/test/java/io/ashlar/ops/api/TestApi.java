@@ -4,15 +4,16 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.api.resource.ApiSettings;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An API instance on loopback, in front of a {@link FakeCluster}. */
+/** An API instance on loopback, in front of a {@link MemoryCluster}. */
 final class TestApi implements AutoCloseable {
 
-    final FakeCluster cluster = new FakeCluster();
+    final MemoryCluster cluster = MemoryCluster.takingSnapshots();
     final ApiClient admin;
     private final ApiServer server;
 

@@ -9,7 +9,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
-import io.ashlar.ops.cli.InProcessCommand;
+import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +35,7 @@ class UndeleteApiTest {
     }
 
     private String ashlar(String line) {
-        String[] words = (line + " --metadata 127.0.0.1:6001").split(" ", -1);
-        return InProcessCommand.run(api.cluster, List.of(words));
+        return CommandRunner.on(api.cluster).ashlar(line);
     }
 
     private String createAndDelete(String name) {

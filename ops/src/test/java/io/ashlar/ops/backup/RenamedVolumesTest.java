@@ -4,26 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.action.BackupStoreAccess;
-import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.backup.BackupRestore;
 import io.ashlar.ops.action.backup.RestoreOptions;
 import io.ashlar.ops.action.rewrite.OverwritePolicy;
 import io.ashlar.ops.action.rewrite.RewriteRequest;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.runner.TestCatalog;
+import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class RenamedVolumesTest {
 
     private final ModelBackups model = new ModelBackups();
-    private final TestCatalog catalog = new TestCatalog();
+    private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
 
     @Test
     void theNewestBackupMayBeOfAnOlderVolume() {
@@ -79,46 +77,16 @@ class RenamedVolumesTest {
 
     /** Restores to a volume, whose name the volume "log" takes after the given request. */
     private void assertConflict(String name, Predicate<Object> trigger) {
-        MetadataClient swapping =
-                new MetadataClient() {
-                    private boolean swapped;
-
-                    private Answer after(Object request, Answer answer) {
-                        if (!swapped && trigger.test(request)) {
-                            swapped = true;
-                            Answers.volume(
-                                    catalog.submit(new Command.RenameVolume(name, "spare", true)));
-                            Answers.volume(
-                                    catalog.submit(new Command.RenameVolume("log", name, true)));
-                        }
-                        return answer;
+        FaultyClient cluster = new FaultyClient(catalog);
+        AtomicBoolean swapped = new AtomicBoolean();
+        cluster.on(Object.class)
+                .after((request, _) -> {
+                    if (!swapped.get() && trigger.test(request)) {
+                        swapped.set(true);
+                        catalog.accept(new Command.RenameVolume(name, "spare", true));
+                        catalog.accept(new Command.RenameVolume("log", name, true));
                     }
-
-                    @Override
-                    public Answer submit(Command command) {
-                        return after(command, catalog.submit(command));
-                    }
-
-                    @Override
-                    public Answer ask(Query query) {
-                        return after(query, catalog.ask(query));
-                    }
-
-                    @Override
-                    public void close() {}
-                };
-        ClusterAccess cluster =
-                new ClusterAccess() {
-                    @Override
-                    public <R> R withClient(Function<MetadataClient, R> work) {
-                        return work.apply(swapping);
-                    }
-
-                    @Override
-                    public Optional<TlsFiles> tls() {
-                        return Optional.empty();
-                    }
-                };
+                });
         BackupRestore restore =
                 new BackupRestore(
                         cluster,

@@ -11,8 +11,6 @@ import io.ashlar.ops.backup.BackupHold;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the backup commands show, respect and release a hold. They need no cluster. */
-class BackupHoldsCliTest {
+class BackupHoldsCliTest extends CommandRunner {
+
     private static final UUID ID = new UUID(7, 7);
 
     private final Path store;
@@ -32,6 +31,10 @@ class BackupHoldsCliTest {
 
     BackupHoldsCliTest(@TempDir Path store) {
         this.store = store;
+        connector =
+                (_, _) -> {
+                    throw new StorageException(ErrorCode.UNAVAILABLE, "no cluster");
+                };
         backups = SampleBackups.create(store, "monday", "tuesday", "wednesday");
         hold = backups.hold(backups.find("db", Optional.of("monday")), ID, "a restore");
     }
@@ -43,21 +46,7 @@ class BackupHoldsCliTest {
     }
 
     private String run(int exitCode, String line) {
-        StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output, true);
-        String[] words = ("backup " + line + " --store " + store).split(" ", -1);
-        int code =
-                Ashlar.commandLine(
-                                (_, _) -> {
-                                    throw new StorageException(ErrorCode.UNAVAILABLE, "no cluster");
-                                },
-                                Map.of(),
-                                writer,
-                                writer,
-                                words)
-                        .execute(words);
-        assertEquals(exitCode, code, output.toString());
-        return output.toString();
+        return ashlar(exitCode, "backup " + line + " --store " + store);
     }
 
     private void assertPrints(int exitCode, String line, String pattern) {
@@ -65,7 +54,8 @@ class BackupHoldsCliTest {
         assertTrue(output.matches("(?s).*" + pattern + ".*"), output);
     }
 
-    private JsonNode json(String line) throws IOException {
+    @Override
+    JsonNode json(String line) throws IOException {
         return new ObjectMapper().readTree(run(0, line + " -o json"));
     }
 

@@ -5,38 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.ops.action.server.MirrorMoves;
-import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.time.Duration;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,32 +31,21 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Tests the commands that move mirrors, against an in-memory metadata group. Volume db is on s1:/a.
  */
-class BalanceCliTest {
+class BalanceCliTest extends CommandRunner {
 
     private static final long GIB = 1L << 30;
 
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> 9);
-    private String out = "";
-
-    /** Reserves a port that refuses connections, for the commands' probes of the metadata peers. */
-    private final Socket peer = new Socket();
-
-    @AfterEach
-    void releaseThePort() throws IOException {
-        peer.close();
-    }
+    private final MemoryCluster catalog = new MemoryCluster(() -> 9);
 
     @BeforeEach
-    void createAVolumeAndAddADevice() throws IOException {
-        peer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    void createAVolumeAndAddADevice() {
+        connectTo(catalog);
         register("/a");
         succeeds("volume create db --size 1GiB --mirrors 1");
         register("/a", "/b");
     }
 
     private void register(String... paths) {
-        ServerId server = new ServerId("s1");
         List<Command.OfferedDevice> devices = new ArrayList<>();
         List<ServerReport.DeviceSpace> spaces = new ArrayList<>();
         for (String path : paths) {
@@ -78,55 +54,21 @@ class BalanceCliTest {
             devices.add(new Command.OfferedDevice(id, path, 4 * GIB));
             spaces.add(new ServerReport.DeviceSpace(id, used, 4 * GIB - used));
         }
-        catalog.submit(
-                new Command.RegisterServer(
-                        server,
-                        new UUID(3, 1),
-                        7,
-                        "zone",
-                        new HostPort("127.0.0.1", 7001),
-                        new HostPort("127.0.0.1", 8001),
-                        devices));
-        catalog.ask(
-                new Query.Heartbeat(
-                        server,
-                        7,
-                        new ServerReport("", List.of(), spaces)
-                                .withAbilities(ServerReport.ABILITIES)));
+        catalog.register(1, "s1", "zone", devices.toArray(Command.OfferedDevice[]::new));
+        catalog.heartbeat(
+                1, new ServerReport("", List.of(), spaces).withAbilities(ServerReport.ABILITIES));
     }
 
-    private int run(String command) {
-        String group = "127.0.0.1:" + peer.getLocalPort();
-        StringWriter printed = new StringWriter();
-        PrintWriter both = new PrintWriter(printed, true);
-        String[] words = command.split(" ", -1);
-        int code =
-                Ashlar.commandLine(
-                                InMemoryGroup.of(catalog),
-                                Map.of(Session.GROUP_VARIABLE, group),
-                                both,
-                                both,
-                                words)
-                        .execute(words);
-        out = printed.toString();
-        return code;
-    }
-
-    private void succeeds(String command, String... parts) {
-        assertEquals(0, run(command), () -> out);
-        List.of(parts).forEach(part -> assertTrue(out.contains(part), out));
-    }
-
-    private void fails(String command, String reason) {
-        assertNotEquals(0, run(command), () -> out);
-        assertTrue(out.contains(reason), out);
+    private void assertFails(String command, String reason) {
+        assertNotEquals(0, run(command), this::printed);
+        assertContains(err, reason);
     }
 
     @Test
     void startsAMoveAndShowsIt() {
-        fails("mirror move db --from s1:/b --to s1:/a", "has no mirror on s1:/b");
-        fails("mirror move db --from s1 --to s2", "no server 's2'");
-        fails("mirror move db --from s1 --to s1:/b --extent 1", "has extents 0 to 0");
+        assertFails("mirror move db --from s1:/b --to s1:/a", "has no mirror on s1:/b");
+        assertFails("mirror move db --from s1 --to s2", "no server 's2'");
+        assertFails("mirror move db --from s1 --to s1:/b --extent 1", "has extents 0 to 0");
         succeeds("mirror move db --from s1 --to s1:/b", "moving 1 mirror of db");
         succeeds("mirror move db --from s1 --to s1:/b -o json", "finished");
         succeeds(
@@ -166,7 +108,7 @@ class BalanceCliTest {
     @Test
     void drainsADeviceButNotTheLastOne() {
         succeeds("device drain s1 /b --wait", "drained /b");
-        fails("device drain s1 /a", "cannot be drained");
+        assertFails("device drain s1 /a", "cannot be drained");
         succeeds("device undrain s1 /b");
         succeeds("device drain s1 /a", "draining /a");
         succeeds("balance --dry-run", "planned:", "s1:/b  drain");
@@ -182,11 +124,7 @@ class BalanceCliTest {
                         .values()
                         .iterator()
                         .next();
-        catalog.ask(
-                new Query.Heartbeat(
-                        new ServerId("s1"),
-                        7,
-                        report.withLoad(ServerLoad.NONE.withUnreadable(List.of(range)))));
+        catalog.heartbeat(1, report.withLoad(ServerLoad.NONE.withUnreadable(List.of(range))));
     }
 
     @Test
@@ -195,9 +133,9 @@ class BalanceCliTest {
         String reason = "no reachable mirror can read a block in the 4KiB at offset 8192";
         reportUnreadable(MetadataRequests.over(catalog).volume("db").volume().id());
 
-        fails("mirror move db --from s1:/a --to s1:/b --wait", reason);
-        fails("device drain s1 /a --wait", reason);
-        fails("server maintenance exit s1", reason);
+        assertFails("mirror move db --from s1:/a --to s1:/b --wait", reason);
+        assertFails("device drain s1 /a --wait", reason);
+        assertFails("server maintenance exit s1", reason);
         run("status");
         assertTrue(out.contains(reason), out);
         run("explain db");

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -15,13 +15,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.AcquireLease;
 import io.ashlar.metadata.api.Command.ChangeMembers;
 import io.ashlar.metadata.api.Command.ExpireServer;
-import io.ashlar.metadata.api.Command.OfferedDevice;
-import io.ashlar.metadata.api.Command.RegisterServer;
 import io.ashlar.metadata.api.Command.RemoveMember;
 import io.ashlar.metadata.api.Command.ReportDevice;
 import io.ashlar.metadata.api.Command.ReturnServer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
@@ -29,71 +26,34 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cli.session.Session;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.time.Duration;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the command line against an in-memory metadata group. */
-class CliTest {
+class CliTest extends CommandRunner {
 
     private static final long GIB = 1L << 30;
 
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> 1_000);
+    private final MemoryCluster catalog = new MemoryCluster(() -> 1_000);
     private final List<List<HostPort>> connections = new ArrayList<>();
-    private String out = "";
-    private String err = "";
 
     @BeforeEach
     void threeServers() {
         for (int i = 1; i <= 3; i++) {
-            Answer answer =
-                    catalog.submit(
-                            new RegisterServer(
-                                    new ServerId("server-" + i),
-                                    new UUID(3, i),
-                                    i,
-                                    "zone-" + i,
-                                    new HostPort("127.0.0.1", 7000 + i),
-                                    new HostPort("127.0.0.1", 8000 + i),
-                                    List.of(
-                                            new OfferedDevice(
-                                                    new DeviceId(new UUID(4, i)),
-                                                    "/disk" + i,
-                                                    100 * GIB))));
-            assertTrue(answer instanceof Answer.Registered, answer.toString());
+            catalog.register(i, "server-" + i, "zone-" + i, device(i, "/disk" + i, 100 * GIB));
         }
-    }
-
-    private int run(Map<String, String> environment, String... args) {
-        StringWriter printed = new StringWriter();
-        StringWriter complained = new StringWriter();
-        int code =
-                Ashlar.commandLine(
-                                (InMemoryGroup)
-                                        (group, tls) -> {
-                                            connections.add(group);
-                                            return catalog;
-                                        },
-                                environment,
-                                new PrintWriter(printed, true),
-                                new PrintWriter(complained, true),
-                                args)
-                        .execute(args);
-        out = printed.toString();
-        err = complained.toString();
-        return code;
-    }
-
-    private int run(String... args) {
-        return run(Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"), args);
+        connectTo(catalog);
+        connector =
+                (InMemoryGroup)
+                        (group, _) -> {
+                            connections.add(group);
+                            return catalog;
+                        };
     }
 
     private JsonNode json(String... args) throws Exception {
@@ -278,19 +238,21 @@ class CliTest {
 
     @Test
     void takesTheGroupFromTheOptionBeforeTheEnvironment() {
+        String group = Objects.requireNonNull(environment.get(Session.GROUP_VARIABLE));
         run("--metadata", "127.0.0.1:1,127.0.0.2:2", "volume", "list");
         run("volume", "list");
 
         assertEquals(
                 List.of(
                         List.of(new HostPort("127.0.0.1", 1), new HostPort("127.0.0.2", 2)),
-                        List.of(new HostPort("127.0.0.1", 6001))),
+                        List.of(HostPort.parse(group))),
                 connections);
     }
 
     @Test
     void saysHowToNameTheGroupWhenNoneIsNamed() {
-        assertEquals(1, run(Map.of(), "volume", "list"));
+        environment.clear();
+        assertEquals(1, run("volume", "list"));
         assertEquals(
                 "ashlar: no metadata group is named: add --metadata HOST:PORT,... or set"
                         + " ASHLAR_METADATA\n",
@@ -355,12 +317,12 @@ class CliTest {
 
     @Test
     void aWrongGroupInTheEnvironmentIsNamedInOneLine() {
-        Map<String, String> wrong = Map.of(Session.GROUP_VARIABLE, "m1");
-        assertEquals(1, run(wrong, "status"));
+        String group = Objects.requireNonNull(environment.put(Session.GROUP_VARIABLE, "m1"));
+        assertEquals(1, run("status"));
         assertTrue(err.contains(Session.GROUP_VARIABLE) && err.contains("'m1' is not"), err);
         assertEquals(1, err.lines().count(), err);
-        assertEquals(0, run(wrong, "--metadata", "127.0.0.1:6001", "status"), () -> err);
-        assertEquals(0, run(wrong, "completion", "bash"), () -> err);
+        assertEquals(0, run("--metadata", group, "status"), () -> err);
+        assertEquals(0, run("completion", "bash"), () -> err);
     }
 
     @Test

@@ -26,15 +26,12 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.LogStore;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.RandomAccessFile;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code ashlar device} on devices that hold two extents of a volume. */
-class DeviceCliTest {
+class DeviceCliTest extends CommandRunner {
 
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final int EXTENT_BLOCKS = 512;
@@ -54,8 +51,6 @@ class DeviceCliTest {
     @TempDir private Path scratch = Path.of("");
     private Path device = Path.of("");
     private final byte[] content = new byte[(int) VOLUME_BYTES];
-    private String out = "";
-    private String err = "";
 
     /**
      * Creates extents 0 and 2 of three, writes a block at each end of both, and trims some blocks.
@@ -117,24 +112,6 @@ class DeviceCliTest {
         CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
         store.submit(mirror, request, answer::complete);
         assertTrue(answer.join() instanceof StoreAnswer.Done, () -> answer.join().toString());
-    }
-
-    private int run(String... args) {
-        StringWriter printed = new StringWriter();
-        StringWriter complained = new StringWriter();
-        int code =
-                Ashlar.commandLine(
-                                (group, tls) -> {
-                                    throw new IllegalStateException("needs no cluster");
-                                },
-                                Map.of(),
-                                new PrintWriter(printed, true),
-                                new PrintWriter(complained, true),
-                                args)
-                        .execute(args);
-        out = printed.toString();
-        err = complained.toString();
-        return code;
     }
 
     private JsonNode json(int code, String... args) throws IOException {

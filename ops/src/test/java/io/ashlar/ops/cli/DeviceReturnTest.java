@@ -13,21 +13,17 @@ import io.ashlar.metadata.api.Command.ExpireServer;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.Command.RegisterServer;
 import io.ashlar.metadata.catalog.Catalog;
-import io.ashlar.ops.cli.session.Session;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code device adopt} after a machine was reinstalled and its data disk was kept. */
-class DeviceReturnTest {
+class DeviceReturnTest extends CommandRunner {
 
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final ServerId SERVER = new ServerId("s1");
@@ -37,10 +33,10 @@ class DeviceReturnTest {
     private final Catalog catalog = new Catalog(CLUSTER);
     private Path device;
     private Path server;
-    private String printed = "";
 
     @BeforeEach
     void aServerWithADevice() throws IOException {
+        connectTo(catalog);
         device = Files.createDirectory(directory.resolve("disk"));
         server = directory.resolve("server");
         DeviceId id = new DeviceId(new UUID(3, 4));
@@ -57,40 +53,28 @@ class DeviceReturnTest {
     }
 
     private int adopt(Path disk) {
-        StringWriter out = new StringWriter();
-        PrintWriter to = new PrintWriter(out, true);
-        String[] words = {"device", "adopt", disk.toString(), "--dir", server.toString()};
-        int code =
-                Ashlar.commandLine(
-                                InMemoryGroup.of(catalog),
-                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
-                                to,
-                                to,
-                                words)
-                        .execute(words);
-        printed = out.toString();
-        return code;
+        return run("device", "adopt", disk.toString(), "--dir", server.toString());
     }
 
     @Test
     void adoptsTheServerOnceTheOldOneHasExpired() throws IOException {
         assertEquals(1, adopt(device));
-        assertTrue(printed.contains("'s1' runs at 192.0.2.1:10808"), printed);
+        assertTrue(printed().contains("'s1' runs at 192.0.2.1:10808"), printed());
 
         catalog.submit(new ExpireServer(SERVER, 7));
-        assertEquals(0, adopt(device), () -> printed);
-        assertTrue(printed.contains("s1"), printed);
+        assertEquals(0, adopt(device), () -> printed());
+        assertTrue(printed().contains("s1"), printed());
         String identity = Files.readString(server.resolve("identity.properties"));
         assertTrue(identity.contains("identity=" + IDENTITY), identity);
         assertTrue(identity.contains("server=s1"), identity);
 
         assertEquals(1, adopt(device));
-        assertTrue(printed.contains("already"), printed);
+        assertTrue(printed().contains("already"), printed());
     }
 
     @Test
     void refusesToAdoptADirectoryThatIsNotADevice() {
         assertEquals(1, adopt(directory));
-        assertTrue(printed.contains("is its disk mounted?"), printed);
+        assertTrue(printed().contains("is its disk mounted?"), printed());
     }
 }

@@ -4,16 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DrillRun;
-import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.runner.TestCatalog;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,58 +18,35 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands for restore drills, and how other commands show them. */
-class DrillCliTest implements MetadataClient {
-    private final TestCatalog catalog = new TestCatalog();
+class DrillCliTest extends CommandRunner {
+
+    private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
+    private final FaultyClient client = new FaultyClient(catalog);
 
     /**
      * The failure that the fake runner reports; empty for success, and absent if it runs no drills.
      */
     private Optional<String> outcome = Optional.of("");
 
-    private boolean earlierLeader;
+    DrillCliTest() {
+        connectTo(client);
+        client.on(Command.RequestDrill.class).after(this::runDrill);
+        client.on(Query.class)
+                .before(_ -> catalog.pass(Duration.ofSeconds(outcome.isEmpty() ? 20 : 0)));
+    }
 
-    @Override
-    public Answer submit(Command command) {
-        Answer answer = catalog.submit(command);
-        if (command instanceof Command.RequestDrill(long job, long epoch)
-                && answer instanceof Answer.Done
-                && outcome.isPresent()) {
-            DrillRun run = new DrillRun(job, epoch + 1, 1);
+    private void runDrill(Command.RequestDrill request, Answer answer) {
+        if (answer instanceof Answer.Done && outcome.isPresent()) {
+            DrillRun run = new DrillRun(request.job(), request.epoch() + 1, 1);
             catalog.submit(new Command.StartDrill(run));
             catalog.submit(
                     new Command.EndDrill(run, outcome.get(), outcome.get().contains("damaged")));
         }
-        return answer;
     }
-
-    @Override
-    public Answer ask(Query query) {
-        if (query instanceof Query.ListDrills && earlierLeader) {
-            return new Answer.Rejected(ErrorCode.WRONG_VERSION, "an unknown kind of query");
-        }
-        if (outcome.isEmpty()) {
-            catalog.pass(Duration.ofSeconds(20));
-        }
-        return catalog.ask(query);
-    }
-
-    @Override
-    public void close() {}
 
     private String run(String line, boolean succeeds) {
-        StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output, true);
-        String[] words = line.split(" ", -1);
-        int code =
-                Ashlar.commandLine(
-                                InMemoryGroup.of(this),
-                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:1"),
-                                writer,
-                                writer,
-                                words)
-                        .execute(words);
-        assertEquals(succeeds, code == 0, output::toString);
-        return output.toString().replaceAll("\\s+", " ");
+        assertEquals(succeeds, run(line) == 0, this::printed);
+        return printed().replaceAll("\\s+", " ");
     }
 
     private void assertPrints(String line, String part) {
@@ -137,7 +110,7 @@ class DrillCliTest implements MetadataClient {
         backUp();
         outcome = Optional.empty();
         assertFails("backup drill data", "runners of earlier releases run no drills");
-        earlierLeader = true;
+        client.actAsOlderLeader(Query.ListDrills.class);
         assertFails("backup drill data", "need an upgraded cluster");
         assertPrints("backup schedules", "data /b 1d");
     }

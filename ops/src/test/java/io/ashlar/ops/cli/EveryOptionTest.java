@@ -9,7 +9,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.cli.session.Session;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,15 +120,13 @@ class EveryOptionTest {
     }
 
     private CommandLine withoutCluster(String subcommand) {
-        PrintWriter out = new PrintWriter(printed, true);
-        return Ashlar.commandLine(
+        CommandRunner runner = new CommandRunner();
+        runner.environment.put(Session.GROUP_VARIABLE, ADDRESS);
+        runner.connector =
                 (_, _) -> {
                     throw new StorageException(ErrorCode.INVALID, "this test has no cluster");
-                },
-                Map.of(Session.GROUP_VARIABLE, ADDRESS),
-                out,
-                out,
-                subcommand);
+                };
+        return runner.commandLine(printed, printed, subcommand);
     }
 
     /** Returns a command line with this argument and all that it needs. */

@@ -33,9 +33,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.Answers;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,13 +96,8 @@ final class FakeSite implements MetadataClient {
 
     /** Reserves a loopback port that refuses connections. */
     private HostPort closedPort() {
-        Socket socket = new Socket();
+        Socket socket = CommandRunner.reservePort();
         ports.add(socket);
-        try {
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
         return new HostPort(socket.getLocalAddress().getHostAddress(), socket.getLocalPort());
     }
 

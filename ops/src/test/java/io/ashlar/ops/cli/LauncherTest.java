@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,29 +90,18 @@ class LauncherTest {
         return all;
     }
 
-    private static CommandLine ashlar() {
-        PrintWriter nowhere = new PrintWriter(new StringWriter());
-        return Ashlar.commandLine(
-                (group, tls) -> {
-                    throw new IllegalStateException("no command runs here");
-                },
-                Map.of(),
-                nowhere,
-                nowhere);
-    }
-
     @Test
     void onlyDaemonsGetTheOptionsOfDaemons() throws Exception {
         Path launcher = installDistribution();
         List<String> common = new ArrayList<>();
-        for (OptionSpec option : ashlar().getCommandSpec().options()) {
+        for (OptionSpec option : CommandRunner.commands().getCommandSpec().options()) {
             if (option.arity().min() > 0) {
                 common.addAll(List.of(option.longestName(), "value"));
             }
         }
         List<List<String>> daemons =
                 List.of(List.of("metadata"), List.of("server"), List.of("runner"), List.of("api"));
-        List<List<String>> commands = commands(ashlar(), List.of());
+        List<List<String>> commands = commands(CommandRunner.commands(), List.of());
         assertTrue(commands.containsAll(daemons), commands::toString);
 
         for (List<String> words : commands) {

@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,54 +12,36 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.cli.session.Session;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import picocli.CommandLine;
 
 /** Runs commands against a {@link FakeSite} with three servers. */
-abstract class OnFakeSite {
+abstract class OnFakeSite extends CommandRunner {
 
     static final long GIB = 1L << 30;
     static final MasterId MASTER = new MasterId("2026", "0123456789abcdef");
 
     final FakeSite site = new FakeSite(3);
 
+    OnFakeSite() {
+        connectTo(site);
+        environment.put(Session.GROUP_VARIABLE, site.address.toString());
+    }
+
     @AfterEach
     void releasePorts() throws IOException {
         site.releasePorts();
     }
 
-    /** Runs a command line that must end with this code, and returns its output and errors. */
-    String ashlar(int code, String line) {
-        StringWriter printed = new StringWriter();
-        String[] words = words(line);
-        int actual = Ashlar.execute(commandLine(printed, words), words);
-
-        assertEquals(code, actual, () -> line + ": " + printed);
-        return printed.toString();
-    }
-
-    String ashlar(String line) {
-        return ashlar(0, line);
+    @Override
+    int run(String line) {
+        return run(words(line));
     }
 
     JsonNode json(int code, String line) throws IOException {
         return new ObjectMapper().readTree(ashlar(code, line + " -o json"));
-    }
-
-    CommandLine commandLine(StringWriter printed, String... words) {
-        PrintWriter both = new PrintWriter(printed, true);
-        return Ashlar.commandLine(
-                InMemoryGroup.of(site),
-                Map.of(Session.GROUP_VARIABLE, site.address.toString()),
-                both,
-                both,
-                words);
     }
 
     /** Splits a line as a shell does, and fails if a shell would expand any of it. */
@@ -71,12 +52,6 @@ abstract class OnFakeSite {
                 .results()
                 .map(word -> word.group().replaceAll("\\\\(.)", "$1"))
                 .toArray(String[]::new);
-    }
-
-    static void assertContains(String text, String... parts) {
-        for (String part : parts) {
-            assertTrue(text.contains(part), () -> "no '" + part + "' in:\n" + text);
-        }
     }
 
     void create(String name, int mirrors) {

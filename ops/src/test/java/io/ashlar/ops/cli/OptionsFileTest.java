@@ -7,13 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.cli.config.OptionsFile;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -34,14 +32,7 @@ class OptionsFileTest {
     @TempDir Path scratch;
 
     private final StringWriter out = new StringWriter();
-    private final CommandLine root =
-            Ashlar.commandLine(
-                    (group, tls) -> {
-                        throw new IllegalStateException("needs no group");
-                    },
-                    Map.of(),
-                    new PrintWriter(out, true),
-                    new PrintWriter(out, true));
+    private final CommandLine root = new CommandRunner().commandLine(out, out);
 
     private Path file(String name, String text) throws IOException {
         return Files.writeString(scratch.resolve(name), text);

@@ -1,14 +1,11 @@
 package io.ashlar.ops.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -71,16 +68,7 @@ public final class OptionsPage {
      * in the descriptions are not interpolated.
      */
     public static CommandLine ashlar(String... arguments) {
-        PrintWriter nowhere = new PrintWriter(new StringWriter());
-        return Ashlar.commandLine(
-                        (group, tls) -> {
-                            throw new IllegalStateException("no command runs here");
-                        },
-                        Map.of(),
-                        nowhere,
-                        nowhere,
-                        arguments)
-                .setInterpolateVariables(false);
+        return CommandRunner.commands(arguments).setInterpolateVariables(false);
     }
 
     private void subcommands(CommandLine parent) {

@@ -10,7 +10,6 @@ import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.explain.Conditions;
-import java.io.StringWriter;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.HashSet;
@@ -83,7 +82,7 @@ abstract class Remedies extends OnFakeSite {
     void assertComplete(String command) {
         assertFalse(command.matches(".*\\b[A-Z]{2,}\\b.*"), () -> "a placeholder in: " + command);
         String[] words = words(command);
-        assertDoesNotThrow(() -> commandLine(new StringWriter(), words).parseArgs(words), command);
+        assertDoesNotThrow(() -> commands(words).parseArgs(words), command);
     }
 
     void assertHealthy() {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,32 +8,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
-import io.ashlar.metadata.model.ExtentCut;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerLoad;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cli.session.Confirmation;
-import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.Overview;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.time.Duration;
+import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,77 +30,58 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the snapshot commands against an in-memory metadata group with simulated coordinators. */
 @Tag("long")
-class SnapshotCliTest implements MetadataClient {
+class SnapshotCliTest extends CommandRunner {
 
-    private static final ServerId SERVER = new ServerId("server-1");
-    private static final ServerReport ABLE =
-            ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
-
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> 9);
+    private final MemoryCluster catalog = new MemoryCluster(() -> 9);
+    private final FaultyClient client = new FaultyClient(catalog);
     private final Set<String> dead = new HashSet<>();
     private boolean heard = true;
     private boolean hurried;
     private int aborts;
     private Runnable afterAbort = () -> {};
-    private String out = "";
-    private String err = "";
 
     @BeforeEach
     void twoVolumes() {
-        catalog.submit(
-                new Command.RegisterServer(
-                        SERVER,
-                        new UUID(3, 1),
-                        7,
-                        "zone",
-                        new HostPort("127.0.0.1", 7001),
-                        new HostPort("127.0.0.1", 8001),
-                        List.of(
-                                new Command.OfferedDevice(
-                                        new DeviceId(new UUID(4, 1)), "/disk", 1L << 40))));
+        connectTo(client);
+        client.on(Command.class).before(_ -> heartbeat());
+        client.on(Query.ReadVolume.class).before(this::coordinate);
+        catalog.register(1, "server-1", "zone", device(1, "/disk", 1L << 40));
         for (String volume : List.of("data", "log")) {
             assertEquals(
                     0, run("volume", "create", volume, "--size", "2GiB", "--mirrors", "1"), err);
         }
     }
 
-    @Override
-    public Answer submit(Command command) {
+    private void heartbeat() {
         if (heard) {
-            catalog.ask(new Query.Heartbeat(SERVER, 7, ABLE));
+            catalog.heartbeat(1, MemoryCluster.CURRENT);
         }
         heard = true; // the server's heartbeat reaches the new leader before the retry
-        return catalog.submit(command);
     }
 
     /** Runs the simulated coordinators before each query. */
-    @Override
-    public Answer ask(Query query) {
-        if (query instanceof Query.ReadVolume(var id)
-                && catalog.ask(query) instanceof Answer.Volume shown
+    private void coordinate(Query.ReadVolume query) {
+        if (catalog.ask(query) instanceof Answer.Volume shown
                 && !dead.contains(shown.view().volume().name())) {
-            VolumeView view = serve(id);
+            VolumeView view = serve(query.volume());
             for (SnapshotRow row : view.snapshots()) {
                 if (row.group().isPresent()) {
                     takeTogether(row.group().get().first());
                 } else if (!row.taken()) {
-                    take(view, row);
+                    catalog.complete(row);
                 }
             }
         }
-        return catalog.ask(query);
     }
 
     private VolumeView serve(VolumeId id) {
-        catalog.submit(new Command.AcquireLease(id, new Holder(SERVER, 7), false));
+        catalog.submit(new Command.AcquireLease(id, catalog.process(1), false));
         return ((Answer.Volume) catalog.ask(new Query.ReadVolume(id))).view();
     }
 
@@ -130,7 +101,7 @@ class SnapshotCliTest implements MetadataClient {
             });
         }
         if (views.values().stream().noneMatch(view -> dead.contains(view.volume().name()))) {
-            views.forEach((row, view) -> take(view, row));
+            rows.forEach(catalog::complete);
         } else if (hurried) {
             SnapshotRow first = rows.getFirst();
             catalog.submit(
@@ -138,34 +109,6 @@ class SnapshotCliTest implements MetadataClient {
             aborts++;
             afterAbort.run();
         }
-    }
-
-    private void take(VolumeView view, SnapshotRow row) {
-        long epoch = view.volume().lease().epoch();
-        List<ExtentCut> cuts =
-                view.volume().extents().stream().map(e -> new ExtentCut(e, epoch, 9)).toList();
-        Answer answer =
-                catalog.submit(new Command.SnapshotTaken(row.volume(), row.id(), epoch, cuts));
-        assertEquals(new Answer.Done(), answer);
-    }
-
-    @Override
-    public void close() {}
-
-    private int run(String... args) {
-        StringWriter printed = new StringWriter();
-        StringWriter complained = new StringWriter();
-        int code =
-                Ashlar.commandLine(
-                                InMemoryGroup.of(this),
-                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
-                                new PrintWriter(printed, true),
-                                new PrintWriter(complained, true),
-                                args)
-                        .execute(args);
-        out = printed.toString();
-        err = complained.toString();
-        return code;
     }
 
     private List<String> names(String... args) throws Exception {
@@ -226,7 +169,7 @@ class SnapshotCliTest implements MetadataClient {
     void theOverviewExplainsKeptSnapshotsThatAreAtRisk() {
         assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
         assertEquals(0, run("volume", "delete", "data", "--force", "--keep-snapshots"), () -> err);
-        catalog.submit(new Command.ExpireServer(SERVER, 7));
+        catalog.submit(new Command.ExpireServer(catalog.process(1).server(), 1));
 
         Overview overview = Overview.ask(catalog, List::of);
 
@@ -280,9 +223,8 @@ class SnapshotCliTest implements MetadataClient {
                 ((Answer.Volume) catalog.ask(new Query.ShowVolume("trial"))).view().volume();
 
         UnreadableRange range = new UnreadableRange(trial.id(), 0, 1 << 20, true);
-        catalog.ask(
-                new Query.Heartbeat(
-                        SERVER, 7, ABLE.withLoad(ServerLoad.NONE.withUnreadable(List.of(range)))));
+        catalog.heartbeat(
+                1, MemoryCluster.CURRENT.withLoad(ServerLoad.NONE.withUnreadable(List.of(range))));
         heard = false; // no later heartbeat replaces this one
         assertNotEquals(0, run("volume", "flatten", "trial", "--timeout", "0"));
         assertTrue(err.contains("the flatten of volume 'trial' cannot finish"), err);
@@ -347,9 +289,8 @@ class SnapshotCliTest implements MetadataClient {
 
     @Test
     void waitsUntilANewLeaderKnowsItsServers() {
-        catalog.ask(
-                new Query.Heartbeat(
-                        SERVER, 6, ABLE)); // a heartbeat from another process does not count
+        catalog.heartbeat(
+                1, MemoryCluster.CURRENT); // a heartbeat from another process does not count
         heard = false;
         assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
     }

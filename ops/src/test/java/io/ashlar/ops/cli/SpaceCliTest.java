@@ -1,36 +1,27 @@
 package io.ashlar.ops.cli;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.query.LargestUsers;
 import io.ashlar.metadata.catalog.rules.LeaderView;
-import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,15 +35,15 @@ import org.junit.jupiter.api.Test;
  * Tests {@code df}, the space in other commands, and their advice, against an in-memory metadata
  * group.
  */
-class SpaceCliTest {
+class SpaceCliTest extends CommandRunner {
 
     private static final long MIB = 1 << 20;
-    private static final Holder SERVER = new Holder(new ServerId("s1"), 7);
+    private static final Holder SERVER = new Holder(new ServerId("s1"), 1);
     private static final DeviceId OLD = new DeviceId(new UUID(4, 1));
     private static final DeviceId NEW = new DeviceId(new UUID(4, 2));
     private static final Pattern ADVICE = Pattern.compile("'ashlar ([^']+)'");
 
-    private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
+    private final MemoryCluster catalog = new MemoryCluster(() -> 0);
     private final ServerReport report =
             new ServerReport(
                             "",
@@ -61,57 +52,20 @@ class SpaceCliTest {
                                     new ServerReport.DeviceSpace(OLD, 16 * MIB, 1008 * MIB),
                                     new ServerReport.DeviceSpace(NEW, 0, 1024 * MIB)))
                     .withAbilities(ServerReport.ABILITIES);
-    private final MetadataClient client = new Group();
-    private boolean oldLeader;
-    private String out = "";
-    private String err = "";
 
-    /** The catalog, with a coordinator that flattens at once. */
-    private final class Group implements MetadataClient {
-        private static final Answer UNKNOWN =
-                new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown kind");
-
-        @Override
-        public Answer submit(Command command) {
-            Answer answer =
-                    oldLeader && command instanceof Command.CreateLimitedToken
-                            ? UNKNOWN
-                            : catalog.submit(command);
-            if (command instanceof Command.FlattenVolume(VolumeId id)) {
-                asCoordinator(
-                        catalog.tables().volumes().get(id).orElseThrow().name(),
-                        row -> new Command.OriginCopied(id, row.lease().epoch()));
-            }
-            return answer;
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            return oldLeader
-                            && (query instanceof Query.ShowUsage
-                                    || query instanceof Query.ShowVolumeUsage)
-                    ? UNKNOWN
-                    : catalog.ask(query);
-        }
-
-        @Override
-        public void close() {}
+    /** The coordinator flattens at once. */
+    private void flatten(VolumeId id) {
+        asCoordinator(
+                catalog.tables().volumes().get(id).orElseThrow().name(),
+                row -> new Command.OriginCopied(id, row.lease().epoch()));
     }
 
     @BeforeEach
     void anImageWithTwoClones() {
-        catalog.submit(
-                new Command.RegisterServer(
-                        SERVER.server(),
-                        new UUID(3, 1),
-                        SERVER.nonce(),
-                        "zone",
-                        new HostPort("127.0.0.1", 7001),
-                        new HostPort("127.0.0.1", 8001),
-                        List.of(
-                                new Command.OfferedDevice(OLD, "/old", 1L << 30),
-                                new Command.OfferedDevice(NEW, "/new", 1L << 30))));
-        catalog.ask(new Query.Heartbeat(SERVER.server(), SERVER.nonce(), report));
+        connectTo(catalog);
+        catalog.on(Command.FlattenVolume.class).after((command, _) -> flatten(command.volume()));
+        catalog.register(1, "s1", "zone", device(1, "/old", 1L << 30), device(2, "/new", 1L << 30));
+        catalog.heartbeat(1, report);
         succeeds("device set-class s1 /old old");
         succeeds("device set-class s1 /new new");
         succeeds("volume create golden --size 16MiB --mirrors 1 --device-class old");
@@ -131,25 +85,8 @@ class SpaceCliTest {
     }
 
     private void snapshot(String name) {
-        Answer planned =
-                catalog.submit(
-                        new Command.PlanSnapshots(
-                                new UUID(5, name.hashCode()),
-                                List.of(new Command.WantedSnapshot(name, "v1")),
-                                0));
-        SnapshotId id = ((Answer.Snapshots) planned).snapshots().getFirst().id();
-        asCoordinator(
-                name,
-                row ->
-                        new Command.SnapshotTaken(
-                                row.id(),
-                                id,
-                                row.lease().epoch(),
-                                List.of(
-                                        new ExtentCut(
-                                                row.extents().getFirst(),
-                                                row.lease().epoch(),
-                                                5))));
+        catalog.takeSnapshot(name, "v1");
+        catalog.release(row(name).id());
     }
 
     /**
@@ -171,39 +108,16 @@ class SpaceCliTest {
                         SERVER.server(), SERVER.nonce(), 0, List.of(space), List.of(OLD, NEW)));
     }
 
-    private int run(String line) {
-        StringWriter printed = new StringWriter();
-        StringWriter errors = new StringWriter();
-        String[] words = line.split(" ");
-        int code =
-                Ashlar.commandLine(
-                                InMemoryGroup.of(client),
-                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
-                                new PrintWriter(printed, true),
-                                new PrintWriter(errors, true),
-                                words)
-                        .execute(words);
-        out = printed.toString().replaceAll(" +", " ");
-        err = errors.toString();
+    @Override
+    int run(String line) {
+        int code = super.run(line);
+        out = out.replaceAll(" +", " ");
         return code;
     }
 
-    private String succeeds(String line) {
-        assertEquals(0, run(line), () -> line + ": " + err);
-        return out;
-    }
-
-    private void fails(String reason, String line) {
-        assertEquals(1, run(line), () -> out + err);
-        assertContains(reason, err);
-    }
-
-    private JsonNode json(String line) throws IOException {
-        return new ObjectMapper().readTree(succeeds("-o json " + line));
-    }
-
-    private static void assertContains(String part, String text) {
-        assertTrue(text.contains(part), text);
+    @Override
+    JsonNode json(String line) throws IOException {
+        return super.json("-o json " + line);
     }
 
     private void follow(String message) {
@@ -215,15 +129,15 @@ class SpaceCliTest {
 
     @Test
     void spaceIsUnknownUntilItIsReported() throws IOException {
-        assertContains("golden 16MiB 1 unknown unknown unknown unknown -", succeeds("df"));
-        assertContains("* 3 (1 unknown) 1 - unknown 48MiB unknown - unknown", out);
+        assertContains(succeeds("df"), "golden 16MiB 1 unknown unknown unknown unknown -");
+        assertContains(out, "* 3 (1 unknown) 1 - unknown 48MiB unknown - unknown");
         assertTrue(json("snapshot list").at("/snapshots/0/freesBytes").isNull());
         reportSizes();
-        assertContains("old 1 1GiB 16MiB 16MiB 1008MiB", succeeds("df"));
-        assertContains("* 3 1 - 10MiB 48MiB 56MiB - 8MiB", out);
+        assertContains(succeeds("df"), "old 1 1GiB 16MiB 16MiB 1008MiB");
+        assertContains(out, "* 3 1 - 10MiB 48MiB 56MiB - 8MiB");
         assertContains(
-                "golden 16MiB 1 8MiB 10MiB 2MiB 2MiB -\nvm1 16MiB 1 0B 0B 0B 0B golden@v1", out);
-        assertContains("taken - 8MiB 0B", succeeds("snapshot list golden"));
+                out, "golden 16MiB 1 8MiB 10MiB 2MiB 2MiB -\nvm1 16MiB 1 0B 0B 0B 0B golden@v1");
+        assertContains(succeeds("snapshot list golden"), "taken - 8MiB 0B");
         JsonNode shown = json("volume show golden");
         assertEquals("golden", shown.path("name").asText());
         assertEquals(10 * MIB, shown.at("/space/volume/usedBytes").asLong());
@@ -254,12 +168,12 @@ class SpaceCliTest {
         reportSizes();
         succeeds("volume delete golden --snapshots");
         snapshot("vm2");
-        assertContains("golden~1 (deleted) 16MiB 1 0B 8MiB 8MiB 0B -", succeeds("df"));
+        assertContains(succeeds("df"), "golden~1 (deleted) 16MiB 1 0B 8MiB 8MiB 0B -");
         Answer.Servers servers = (Answer.Servers) catalog.ask(new Query.ListServers(true));
         LeaderView leader =
                 new LeaderView(List.of(), Map.of(), servers.reports(), Set.of(), Map.of(), 0, 0);
         String advice = LargestUsers.describe(catalog.tables(), leader, OLD);
-        assertContains("frees 8MiB", advice);
+        assertContains(advice, "frees 8MiB");
         follow(advice);
         assertEquals(List.of(), catalog.tables().volumes().rows());
     }
@@ -302,12 +216,15 @@ class SpaceCliTest {
 
     @Test
     void releasedCommandsWorkWithAnEarlierLeader() {
-        oldLeader = true;
+        catalog.actAsOlderLeader(
+                Command.CreateLimitedToken.class,
+                Query.ShowUsage.class,
+                Query.ShowVolumeUsage.class);
         succeeds("volume show golden");
-        assertContains("unknown unknown", succeeds("snapshot list"));
+        assertContains(succeeds("snapshot list"), "unknown unknown");
         fails("upgrade the metadata peers", "df");
         assertEquals(StorageQuota.NONE, limits("--quota-bytes 32MiB"));
-        assertContains("are not limited", err);
+        assertContains(err, "are not limited");
         assertEquals(
                 1, run("token create t --role volumes --quota-bytes 1GiB --quota-snapshots 5"));
     }

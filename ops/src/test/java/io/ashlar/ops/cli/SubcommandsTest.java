@@ -2,9 +2,6 @@ package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ashlar.ops.cli.session.Session;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -16,17 +13,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 class SubcommandsTest {
+
     private static Set<String> known(String... arguments) {
         return made(arguments).keySet();
     }
 
     private static Map<String, CommandLine> made(String... arguments) {
-        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        Session.Connector never =
-                (_, _) -> {
-                    throw new AssertionError("nothing is run");
-                };
-        return Ashlar.commandLine(never, Map.of(), nowhere, nowhere, arguments).getSubcommands();
+        return CommandRunner.commands(arguments).getSubcommands();
     }
 
     @Test

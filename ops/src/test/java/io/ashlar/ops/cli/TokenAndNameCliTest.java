@@ -6,99 +6,33 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.BackupRow;
-import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.Tokens;
-import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands for tokens, renaming and labels against an in-memory metadata group. */
-class TokenAndNameCliTest {
+class TokenAndNameCliTest extends CommandRunner {
 
-    private static final Holder SERVER = new Holder(new ServerId("server-1"), 7);
     private static final VolumeId DB = new VolumeId(1);
 
     private long now = 1_800_000_000_000L;
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> now);
-    private String out = "";
-    private String err = "";
+    private final MemoryCluster catalog = new MemoryCluster(() -> now);
 
     @BeforeEach
     void oneVolume() {
-        catalog.submit(
-                new Command.RegisterServer(
-                        SERVER.server(),
-                        new UUID(3, 1),
-                        SERVER.nonce(),
-                        "zone",
-                        new HostPort("127.0.0.1", 7001),
-                        new HostPort("127.0.0.1", 8001),
-                        List.of(
-                                new Command.OfferedDevice(
-                                        new DeviceId(new UUID(4, 1)), "/disk", 1L << 40))));
-        catalog.ask(
-                new Query.Heartbeat(
-                        SERVER.server(),
-                        SERVER.nonce(),
-                        ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
+        connectTo(catalog);
+        catalog.addServer(1);
         succeeds("volume create db --size 1GiB --mirrors 1");
-    }
-
-    private int run(String line) {
-        StringWriter printed = new StringWriter();
-        StringWriter errors = new StringWriter();
-        String[] words = line.split(" ");
-        int code =
-                Ashlar.commandLine(
-                                InMemoryGroup.of(catalog),
-                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
-                                new PrintWriter(printed, true),
-                                new PrintWriter(errors, true),
-                                words)
-                        .execute(words);
-        out = printed.toString();
-        err = errors.toString();
-        return code;
-    }
-
-    private String succeeds(String line) {
-        assertEquals(0, run(line), () -> err);
-        return out;
-    }
-
-    private void fails(String reason, String line) {
-        assertEquals(1, run(line), () -> out + err);
-        assertContains(reason, err);
-    }
-
-    private JsonNode json(String line) throws IOException {
-        return new ObjectMapper().readTree(succeeds(line));
-    }
-
-    private static void assertContains(String part, String text) {
-        assertTrue(text.contains(part), text);
     }
 
     @Test
@@ -113,7 +47,7 @@ class TokenAndNameCliTest {
         assertEquals(Tokens.hash(secret), row.hash());
         assertEquals(now + Duration.ofDays(90).toMillis(), row.expiresAtMillis());
         assertContains(
-                "ci volumes d 1/3 1GiB/4GiB 2027-", succeeds("token list").replaceAll(" +", " "));
+                succeeds("token list").replaceAll(" +", " "), "ci volumes d 1/3 1GiB/4GiB 2027-");
         assertFalse(succeeds("token list --json").contains(row.hash()));
 
         assertNotEquals(
@@ -140,26 +74,26 @@ class TokenAndNameCliTest {
         fails("no token 'ci'", "token revoke ci");
 
         succeeds("events");
-        assertContains("token ci was created, valid until 2027-", out);
-        assertContains("token ci: volume db was published to vm", out);
-        assertContains("token ci: volume db was renamed to new", out);
-        assertContains("token ci was revoked", out);
+        assertContains(out, "token ci was created, valid until 2027-");
+        assertContains(out, "token ci: volume db was published to vm");
+        assertContains(out, "token ci: volume db was renamed to new");
+        assertContains(out, "token ci was revoked");
     }
 
     @Test
     void renameSaysWhatKeepsTheOldName() throws IOException {
-        catalog.submit(new Command.AcquireLease(DB, SERVER, false));
+        catalog.submit(new Command.AcquireLease(DB, catalog.process(1), false));
         catalog.submit(
                 new Command.RecordBackup(
                         new BackupRow(DB, new SnapshotId(1), now, "/store", "b"), 0, 0));
         assertEquals(
                 List.of("former-names", "backups"),
                 json("-o json volume rename db new").path("problems").findValuesAsText("kind"));
-        assertContains("reserved for NBD clients\ndb", succeeds("volume show new"));
+        assertContains(succeeds("volume show new"), "reserved for NBD clients\ndb");
         fails("was renamed to 'new'", "volume show db");
         fails("in use on server 'server-1'", "volume rename new new --force");
 
-        catalog.submit(new Command.ReleaseLease(DB, SERVER, 1));
+        catalog.submit(new Command.ReleaseLease(DB, catalog.process(1), 1));
         assertFalse(succeeds("volume rename new new --force").contains("warning"), out);
         succeeds("volume create db --size 1GiB --mirrors 1");
     }
@@ -170,7 +104,7 @@ class TokenAndNameCliTest {
         succeeds("volume label a tier=gold");
         succeeds("volume label db tier=gold old=1 url=a=b-");
         assertEquals("tier=gold\nurl=a=b-\n", succeeds("volume label db old-"));
-        assertContains("labels\ntier=gold\n", succeeds("volume show db"));
+        assertContains(succeeds("volume show db"), "labels\ntier=gold\n");
 
         JsonNode listed = json("-o json volume list --label tier=gold --label url=a=b- --limit 1");
         assertEquals(List.of("db"), listed.findValuesAsText("name"));

@@ -1,24 +1,19 @@
 package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.testing.FaultyClient;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,22 +27,11 @@ class UnavailableGroupTest {
      * Never answers or times out, so only the probe of the peers can end a command. It freezes just
      * after the query with which a deletion begins.
      */
-    private record HangingClient() implements MetadataClient {
-
-        @Override
-        public Answer submit(Command command) {
-            return new CompletableFuture<Answer>().join();
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            return query instanceof Query.ListRewrites
-                    ? new Answer.Rewrites(List.of(), false, 0)
-                    : new CompletableFuture<Answer>().join();
-        }
-
-        @Override
-        public void close() {}
+    private static MetadataClient hangingClient() {
+        FaultyClient client = new FaultyClient();
+        client.on(Object.class).hang();
+        client.on(Query.ListRewrites.class).answer(_ -> new Answer.Rewrites(List.of(), false, 0));
+        return client;
     }
 
     @ParameterizedTest
@@ -104,21 +88,11 @@ class UnavailableGroupTest {
 
     /** Runs a command that must fail, and returns its one line of output. */
     private static String ask(String command, HostPort peer) {
-        StringWriter output = new StringWriter();
-        String[] words = command.split(" ");
-        int code =
-                assertTimeoutPreemptively(
-                        Duration.ofMinutes(1), // on a busy machine
-                        () ->
-                                Ashlar.commandLine(
-                                                (_, _) -> new HangingClient(),
-                                                Map.of(Session.GROUP_VARIABLE, peer.toString()),
-                                                new PrintWriter(output, true),
-                                                new PrintWriter(output, true),
-                                                words)
-                                        .execute(words));
-        assertEquals(1, code);
-        assertEquals(1, output.toString().lines().count(), output.toString());
-        return output.toString();
+        CommandRunner runner = new CommandRunner();
+        runner.connector = (_, _) -> hangingClient();
+        runner.environment.put(Session.GROUP_VARIABLE, peer.toString());
+        assertEquals(1, runner.runWithin(Duration.ofMinutes(1), command.split(" ")));
+        assertEquals(1, runner.printed().lines().count(), runner::printed);
+        return runner.printed();
     }
 }

@@ -4,12 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -24,14 +21,9 @@ class VersionTest {
     @ParameterizedTest
     @ValueSource(strings = {"--version", "volume list --version"})
     void everyCommandPrintsTheVersionOfThePom(String line) {
-        String[] arguments = line.split(" ");
-        StringWriter printed = new StringWriter();
-        PrintWriter out = new PrintWriter(printed, true);
+        String printed = new CommandRunner().ashlar(line);
 
-        Ashlar.execute(
-                Ashlar.commandLine(Ashlar::connect, Map.of(), out, out, arguments), arguments);
-
-        assertEquals("ashlar " + PROJECT.replace("-SNAPSHOT", ""), printed.toString().strip());
+        assertEquals("ashlar " + PROJECT.replace("-SNAPSHOT", ""), printed.strip());
     }
 
     @Test

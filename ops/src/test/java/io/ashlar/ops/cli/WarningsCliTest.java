@@ -1,19 +1,16 @@
 package io.ashlar.ops.cli;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.CertificateExpiry;
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.Problem;
@@ -23,16 +20,13 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.Schema;
-import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.ClusterTables;
 import io.ashlar.ops.explain.Explanation;
 import io.ashlar.ops.explain.ServerDiagnosis;
 import io.ashlar.ops.explain.VolumeDiagnosis;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,45 +34,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the warnings before an outage, and their advice, against an in-memory metadata group. */
-class WarningsCliTest {
+class WarningsCliTest extends CommandRunner {
 
     private static final long GIB = 1L << 30;
     private static final long DAY = Duration.ofDays(1).toMillis();
-    private static final ServerId SERVER = new ServerId("s1");
     private static final DeviceId DEVICE = new DeviceId(new UUID(4, 1));
-    private static final ServerReport ABLE =
-            ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
 
     private long now = 1_800_000_000_000L;
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> now);
+    private final MemoryCluster catalog = new MemoryCluster(() -> now);
 
     @BeforeEach
     void oneServer() {
-        catalog.submit(
-                new Command.RegisterServer(
-                        SERVER,
-                        new UUID(3, 1),
-                        7,
-                        "zone",
-                        new HostPort("127.0.0.1", 7001),
-                        new HostPort("127.0.0.1", 8001),
-                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1000 * GIB))));
-        catalog.ask(new Query.Heartbeat(SERVER, 7, ABLE));
-    }
-
-    private void succeeds(String line) {
-        StringWriter printed = new StringWriter();
-        String[] words = line.split(" ");
-        int code =
-                Ashlar.commandLine(
-                                InMemoryGroup.of(catalog),
-                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
-                                new PrintWriter(printed, true),
-                                new PrintWriter(printed, true),
-                                words)
-                        .execute(words);
-        assertEquals(0, code, printed::toString);
+        connectTo(catalog);
+        catalog.register(1, "s1", "zone", device(1, "/disk", 1000 * GIB));
+        catalog.heartbeat(1, MemoryCluster.CURRENT);
     }
 
     private List<Problem> problems() {
@@ -150,7 +119,7 @@ class WarningsCliTest {
         succeeds("volume create db --size 1GiB --mirrors 1");
         report(DaemonName.Kind.SERVER, "s1", false, 1);
         assertEquals(List.of(ProblemKind.CERTIFICATE_EXPIRING.id()), kinds());
-        catalog.submit(new Command.ExpireServer(SERVER, 7));
+        catalog.submit(new Command.ExpireServer(catalog.process(1).server(), 1));
         now += 10 * DAY;
 
         ClusterTables cluster =
@@ -160,7 +129,7 @@ class WarningsCliTest {
         VolumeView db = ((Answer.Volume) catalog.ask(new Query.ShowVolume("db"))).view();
         for (Explanation explanation :
                 List.of(
-                        ServerDiagnosis.of(SERVER, cluster, List.of(db)),
+                        ServerDiagnosis.of(catalog.process(1).server(), cluster, List.of(db)),
                         VolumeDiagnosis.of(db, cluster))) {
             String text = explanation.toString();
             assertTrue(
@@ -170,7 +139,7 @@ class WarningsCliTest {
             assertFalse(text.contains("network"), text);
         }
 
-        catalog.submit(new Command.ReturnServer(SERVER, 7));
+        catalog.submit(new Command.ReturnServer(catalog.process(1).server(), 1));
         report(DaemonName.Kind.SERVER, "s1", false, 365);
         assertEquals(List.of(), kinds());
     }
@@ -208,9 +177,7 @@ class WarningsCliTest {
                         List.of(
                                 new ServerReport.DeviceSpace(
                                         DEVICE, 1000 * GIB - freeBytes, freeBytes)));
-        catalog.ask(
-                new Query.Heartbeat(
-                        SERVER, 7, report.withLoad(ServerLoad.NONE.withGrowth(growth))));
+        catalog.heartbeat(1, report.withLoad(ServerLoad.NONE.withGrowth(growth)));
     }
 
     @Test

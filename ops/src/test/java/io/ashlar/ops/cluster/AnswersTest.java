@@ -9,8 +9,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.testing.FaultyClient;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,26 +42,12 @@ class AnswersTest {
         assertEquals(2, attempts.get());
     }
 
-    private record Scripted(Iterator<Answer> answers) implements MetadataClient {
-        @Override
-        public Answer submit(Command command) {
-            return answers.next();
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close() {}
-    }
-
     private static Answer submit(Answer... answers) {
+        Iterator<Answer> script = List.of(answers).iterator();
+        FaultyClient group = new FaultyClient();
+        group.on(Command.class).answer(_ -> script.next());
         return Answers.submitWhenReady(
-                new Scripted(List.of(answers).iterator()),
-                new Command.DrainServer(new ServerId("s"), true),
-                Answer.Done.class);
+                group, new Command.DrainServer(new ServerId("s"), true), Answer.Done.class);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.explain.Overview;
 import io.ashlar.ops.report.ExplainReport;
 import io.ashlar.ops.report.Json;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -28,7 +29,7 @@ class ClusterWatchTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final AtomicLong now = new AtomicLong();
-    private final MemoryCluster cluster = new MemoryCluster();
+    private final MemoryCluster cluster = MemoryCluster.withMarkup();
     private final ConsoleSite site = new ConsoleSite(new ClusterWatch(cluster, List::of, now::get));
 
     private JsonNode get(String path) throws IOException {

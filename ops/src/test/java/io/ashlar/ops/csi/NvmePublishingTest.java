@@ -25,7 +25,7 @@ import io.ashlar.ops.csi.publish.NvmeTarget;
 import io.ashlar.ops.csi.publish.Publishing;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
-import io.ashlar.ops.runner.TestCatalog;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ class NvmePublishingTest {
     private static final String NQN =
             "nqn.2026-12.io.ashlar:00000000-0000-0001-0000-000000000002:1";
 
-    private final Cluster cluster = new CsiCluster(new TestCatalog(), Optional::empty);
+    private final Cluster cluster = new CsiCluster(MemoryCluster.withTwoVolumes(), Optional::empty);
     private final NvmePublications publications = new NvmePublications(cluster, NODE);
     private final Methods methods = new Methods();
 
@@ -53,7 +53,7 @@ class NvmePublishingTest {
     private void listen(int port) {
         cluster.submit(
                 new Command.AdvertiseNvme(
-                        new Holder(new ServerId("server-1"), 7),
+                        new Holder(new ServerId("server-1"), 1),
                         Optional.of(new HostPort("127.0.0.1", port))),
                 Answer.Done.class);
     }

@@ -1,25 +1,20 @@
 package io.ashlar.ops.daemon;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.Answers;
-import java.time.Duration;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a restarted server lets a rolling update continue. */
@@ -31,35 +26,19 @@ class ServerReadinessTest {
     private static final Optional<String> RESYNCING =
             Optional.of("resyncing volume 'db' (volumes out of sync: 1)");
 
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> 1_000);
+    private final MemoryCluster catalog = new MemoryCluster(() -> 1_000);
     private final ServerReadiness readiness = new ServerReadiness(SELF, catalog);
 
     ServerReadinessTest() {
         for (int n = 1; n <= 2; n++) {
-            catalog.submit(
-                    new Command.RegisterServer(
-                            new ServerId("s" + n),
-                            new UUID(3, n),
-                            1,
-                            "zone",
-                            new HostPort("host-" + n, 7000),
-                            new HostPort("host-" + n, 8000),
-                            List.of(
-                                    new Command.OfferedDevice(
-                                            new DeviceId(new UUID(4, n)), "/disk", 1L << 40))));
+            catalog.register(n, "s" + n, "zone", device(n, "/disk", 1L << 40));
         }
     }
 
     /** Creates a volume whose mirror on this server is out of sync. */
     private void createBehind(String name) {
-        UUID request = new UUID(5, name.hashCode());
-        VolumeView view =
-                Answers.volume(
-                        catalog.submit(
-                                new Command.CreateVolume(
-                                        request, name, 1 << 20, 0, new VolumePolicy(2, 1))));
-        catalog.submit(new Command.AcquireLease(view.volume().id(), new Holder(OTHER, 1), false));
+        VolumeView view = catalog.create(name, 2);
+        catalog.submit(new Command.AcquireLease(view.volume().id(), new Holder(OTHER, 2), false));
         ExtentRow extent = view.extents().getFirst();
         catalog.submit(
                 new Command.ChangeMembers(
@@ -99,9 +78,9 @@ class ServerReadinessTest {
     @Test
     void doesNotWaitWhileThereIsNoServerToCopyFrom() {
         createBehind("db");
-        catalog.submit(new Command.ExpireServer(OTHER, 1));
+        catalog.submit(new Command.ExpireServer(OTHER, 2));
         assertEquals(READY, readiness.check());
-        catalog.submit(new Command.ReturnServer(OTHER, 1));
+        catalog.submit(new Command.ReturnServer(OTHER, 2));
         assertEquals(RESYNCING, readiness.check());
     }
 

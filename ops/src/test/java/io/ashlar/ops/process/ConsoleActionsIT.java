@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.cli.InProcessCommand;
+import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class ConsoleActionsIT {
+
     private static final byte[] DATA = "0123456789abcdef".repeat(4096).getBytes(UTF_8);
     private static final List<String> PAGES =
             List.of(
@@ -255,10 +256,11 @@ class ConsoleActionsIT {
         browser.text(selector)
                 .lines()
                 .forEach(line ->
-                        InProcessCommand.parse(
-                                line.substring("ashlar ".length())
-                                        .replace("'", "")
-                                        .split(" ", -1)));
+                        CommandRunner.commands()
+                                .parseArgs(
+                                        line.substring("ashlar ".length())
+                                                .replace("'", "")
+                                                .split(" ", -1)));
     }
 
     private void submit() {

@@ -8,7 +8,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.ops.console.ClusterWatch;
 import io.ashlar.ops.console.Console;
-import io.ashlar.ops.console.MemoryCluster;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -209,7 +209,7 @@ class ConsoleIT {
 
     /** Returns a cluster with many volumes, one of which has this name. */
     private static MemoryCluster group(String name) {
-        MemoryCluster cluster = new MemoryCluster();
+        MemoryCluster cluster = MemoryCluster.withMarkup();
         for (int i = 0; i < MANY; i++) {
             cluster.create(i == 0 ? name : "volume-" + i, 3);
         }

@@ -17,7 +17,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
-import io.ashlar.ops.cli.InProcessCommand;
+import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -267,7 +267,7 @@ final class LocalCluster implements AutoCloseable {
     /** Runs an {@code ashlar} command that must succeed, and returns its output. */
     String ashlar(String... words) {
         return IN_PROCESS
-                ? InProcessCommand.run(COMMAND_LIMIT, arguments(words))
+                ? CommandRunner.succeedsWithin(COMMAND_LIMIT, arguments(words))
                 : Program.run(COMMAND_LIMIT, commandLine(OPS, words));
     }
 
@@ -279,7 +279,7 @@ final class LocalCluster implements AutoCloseable {
     /** Runs an {@code ashlar} command that must fail, and returns its output. */
     String ashlarFails(String... words) {
         return IN_PROCESS
-                ? InProcessCommand.runToFailure(COMMAND_LIMIT, arguments(words))
+                ? CommandRunner.failsWithin(COMMAND_LIMIT, arguments(words))
                 : launcherFails(words);
     }
 

@@ -16,7 +16,7 @@ import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
-import io.ashlar.ops.cli.InProcessCommand;
+import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.daemon.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -136,7 +136,7 @@ final class RestoredServerTest {
 
     private void refused(String reason, String volume, long mirror) {
         String output =
-                InProcessCommand.runToFailure(
+                CommandRunner.failsWithin(
                         LIMIT, words(inCluster(override(volume, mirror) + " --accept-loss")));
         assertTrue(output.contains(reason), output);
     }
@@ -216,7 +216,7 @@ final class RestoredServerTest {
     }
 
     private static String run(String line) {
-        return InProcessCommand.run(LIMIT, words(line));
+        return CommandRunner.succeedsWithin(LIMIT, words(line));
     }
 
     private static List<String> words(String line) {

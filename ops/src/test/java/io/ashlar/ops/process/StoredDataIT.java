@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.ops.cli.InProcessCommand;
+import io.ashlar.ops.cli.CommandRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,6 +199,6 @@ class StoredDataIT {
     }
 
     private static String offline(String... words) {
-        return InProcessCommand.run(LIMIT, List.of(words));
+        return CommandRunner.succeedsWithin(LIMIT, List.of(words));
     }
 }

@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.ops.testing.FaultyClient;
 import java.time.Duration;
 import java.util.List;
 
@@ -17,6 +16,7 @@ import java.util.List;
  * packages. A requested promotion is carried out at once.
  */
 public final class ModelPair {
+
     private long millis = 1_800_000_000_000L;
     private final List<ModelSite> sites =
             List.of(new ModelSite(1, () -> millis), new ModelSite(2, () -> millis));
@@ -37,24 +37,14 @@ public final class ModelPair {
     }
 
     public MetadataClient client(int site) {
-        return new MetadataClient() {
-            @Override
-            public Answer ask(Query query) {
-                return sites.get(site).catalog.ask(query);
-            }
-
-            @Override
-            public Answer submit(Command command) {
-                Answer answer = sites.get(site).catalog.submit(command);
-                if (role(site) == GroupRole.PROMOTING) {
-                    run(site);
-                }
-                return answer;
-            }
-
-            @Override
-            public void close() {}
-        };
+        FaultyClient client = new FaultyClient(sites.get(site).catalog);
+        client.on(Command.class)
+                .after((_, _) -> {
+                    if (role(site) == GroupRole.PROMOTING) {
+                        run(site);
+                    }
+                });
+        return client;
     }
 
     /** Runs several cycles of a site's runner. */

@@ -1,49 +1,32 @@
 package io.ashlar.ops.report;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClusterVersionsTest {
 
-    private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
+    private final MemoryCluster catalog = new MemoryCluster(() -> 0);
 
     private void register(int number) {
-        catalog.submit(
-                new Command.RegisterServer(
-                        new ServerId("s" + number),
-                        new UUID(3, number),
-                        number,
-                        "zone",
-                        new HostPort("127.0.0.1", 7000 + number),
-                        new HostPort("127.0.0.1", 8000 + number),
-                        List.of(
-                                new Command.OfferedDevice(
-                                        new DeviceId(new UUID(4, number)), "/disk", 1L << 30))));
+        catalog.register(number, "s" + number, "zone", device(number, "/disk", 1L << 30));
     }
 
     private void server(int number, String version) {
         register(number);
-        catalog.ask(
-                new Query.Heartbeat(
-                        new ServerId("s" + number),
-                        number,
-                        new ServerReport(version, List.of(), List.of())));
+        catalog.heartbeat(number, new ServerReport(version, List.of(), List.of()));
     }
 
     private ClusterVersions withPeers(Map<String, Optional<String>> peers) {

@@ -7,12 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.Period;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DrillRow;
@@ -22,6 +20,8 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.backup.SharedStores;
+import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.testing.MemoryCluster;
 import io.ashlar.ops.work.Attempt;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,31 +38,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A runner's drills against the real catalog, with work that ends on request. */
 @Timeout(60)
-class DrillSessionTest implements MetadataClient {
-    private final TestCatalog catalog = new TestCatalog();
+class DrillSessionTest {
+
+    private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
+    private final FaultyClient client = new FaultyClient(catalog);
     private final List<DrillRun> started = new ArrayList<>();
     private final Semaphore proceed = new Semaphore(0);
     private final Semaphore ended = new Semaphore(0);
-    private final DrillSession session = new DrillSession(1, this, this::work, ended::release);
+    private final DrillSession session = new DrillSession(1, client, this::work, ended::release);
     private int cancellations;
-    private boolean losesReplies;
-
-    @Override
-    public Answer submit(Command command) {
-        Answer answer = catalog.submit(command);
-        if (losesReplies) {
-            throw new StorageException(ErrorCode.UNAVAILABLE, "no answer");
-        }
-        return answer;
-    }
-
-    @Override
-    public Answer ask(Query query) {
-        return catalog.ask(query);
-    }
-
-    @Override
-    public void close() {}
 
     /** Work that ignores its cancellation, and then claims success. */
     private Attempt.Work<Command.EndDrill> work(DrillRow drill, JobRow job) {
@@ -97,7 +81,7 @@ class DrillSessionTest implements MetadataClient {
     }
 
     private DrillRow row() {
-        return ((Answer.Drills) ask(new Query.ListDrills(List.of()))).drills().getFirst();
+        return ((Answer.Drills) client.ask(new Query.ListDrills(List.of()))).drills().getFirst();
     }
 
     private void finishWork() throws InterruptedException {
@@ -108,7 +92,7 @@ class DrillSessionTest implements MetadataClient {
     @Test
     void aDrillRunsOnceAlthoughRepliesAreLost() throws InterruptedException {
         schedule("/backups");
-        losesReplies = true;
+        client.on(Command.class).loseReply();
         assertThrows(StorageException.class, session::step);
         session.step();
         finishWork();
@@ -149,7 +133,7 @@ class DrillSessionTest implements MetadataClient {
         session.step();
         BackupJob.Context context =
                 new BackupJob.Context(
-                        this,
+                        client,
                         Optional.empty(),
                         (_, _) -> {
                             throw new AssertionError("a drill makes no backup");
@@ -180,7 +164,7 @@ class DrillSessionTest implements MetadataClient {
         schedule("/backups");
         session.step();
         DrillRun running = row().run().orElseThrow();
-        RunCalls calls = new RunCalls(this, RunnerClock.SYSTEM);
+        RunCalls calls = new RunCalls(client, RunnerClock.SYSTEM);
         DrillHolds holds = DrillHolds.of(new ClusterId(new UUID(1, 2)), calls);
         DrillRun earlier = new DrillRun(running.job(), 0, 1);
         Set<UUID> kept =

@@ -12,7 +12,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
@@ -24,6 +23,8 @@ import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoreActivity;
+import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Stream;
@@ -46,11 +46,12 @@ import org.junit.jupiter.api.Timeout;
 /** A runner against the real catalog, with a store that records calls and fails on request. */
 @Timeout(60)
 class RunnerSessionTest {
+
     private static final long ID = 1;
     private static final long SPARE = RunnerRow.partnerOf(ID);
     private static final BackupTask.Keep THREE = new BackupTask.Keep(3, 0, 0, 0, 0);
 
-    private final TestCatalog catalog = new TestCatalog();
+    private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final List<BackupOwner> owners = new CopyOnWriteArrayList<>();
     private final Map<String, Runnable> during = new ConcurrentHashMap<>();
@@ -58,9 +59,6 @@ class RunnerSessionTest {
     private final Map<Long, Boolean> busy = new ConcurrentHashMap<>();
     private final Semaphore ended = new Semaphore(0);
     private final AtomicLong nanos = new AtomicLong();
-
-    /** So many of the next commands take effect, and their reply is lost. */
-    private final AtomicInteger lostReplies = new AtomicInteger();
 
     private final RunnerClock clock =
             new RunnerClock() {
@@ -75,28 +73,7 @@ class RunnerSessionTest {
                 }
             };
 
-    private final MetadataClient metadata =
-            new MetadataClient() {
-                @Override
-                public Answer submit(Command command) {
-                    Answer answer = catalog.submit(command);
-                    if (lostReplies.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-                        throw new StorageException(ErrorCode.UNAVAILABLE, "no answer");
-                    }
-                    return answer;
-                }
-
-                @Override
-                public Answer ask(Query query) {
-                    if (query instanceof Query.RunnerHeartbeat heartbeat) {
-                        busy.put(heartbeat.runner(), heartbeat.busy());
-                    }
-                    return catalog.ask(query);
-                }
-
-                @Override
-                public void close() {}
-            };
+    private final FaultyClient metadata = new FaultyClient(catalog);
 
     private final class Store implements Destination {
         private void call(String what) {
@@ -150,6 +127,11 @@ class RunnerSessionTest {
                     Duration.ZERO,
                     new Metrics(),
                     ended::release);
+
+    RunnerSessionTest() {
+        metadata.on(Query.RunnerHeartbeat.class)
+                .before(beat -> busy.put(beat.runner(), beat.busy()));
+    }
 
     private void schedule(BackupTask.Keep keep, String... volumes) {
         Command set =
@@ -340,10 +322,10 @@ class RunnerSessionTest {
     @Test
     void lostRepliesRepeatNoBackup() throws Exception {
         schedule(THREE, "data");
-        during.put("save data", () -> lostReplies.set(3));
+        during.put("save data", () -> metadata.on(Command.class).times(3).loseReply());
         startRun();
         ended.acquire();
-        lostReplies.set(1);
+        metadata.on(Command.class).times(1).loseReply();
         assertThrows(StorageException.class, session::step);
         session.step();
         assertEquals(List.of("save data", "tables", "prune 3", "close"), calls);
@@ -493,10 +475,11 @@ class RunnerSessionTest {
     @Test
     void aRequestThatTheGroupNeverAnswersFailsTheRun() throws Exception {
         schedule(THREE, "data");
-        during.put("save data", () -> lostReplies.set(1000));
+        var outage = metadata.on(Command.class).times(1000);
+        during.put("save data", outage::loseReply);
         startRun();
         ended.acquire();
-        lostReplies.set(0);
+        outage.end();
         session.step();
 
         String failure = catalog.job().state().failure();

@@ -6,27 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.TableCopy;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,38 +36,15 @@ class TableTextTest {
 
     @BeforeEach
     void write(@TempDir Path directory) {
-        Catalog catalog =
-                new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> 9);
-        for (int i = 1; i <= 3; i++) {
-            ServerId server = new ServerId("server-" + i);
-            catalog.submit(
-                    new Command.RegisterServer(
-                            server,
-                            new UUID(3, i),
-                            7,
-                            "zone-" + i,
-                            new HostPort("127.0.0.1", 7000 + i),
-                            new HostPort("127.0.0.1", 8000 + i),
-                            List.of(
-                                    new Command.OfferedDevice(
-                                            new DeviceId(new UUID(4, i)), "/disk", 1L << 40))));
-            catalog.ask(
-                    new Query.Heartbeat(
-                            server, 7, ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
-        }
+        MemoryCluster catalog = new MemoryCluster(() -> 9);
+        List.of(1, 2, 3).forEach(catalog::addServer);
         for (int i = 0; i < 40; i++) {
-            catalog.submit(
-                    new Command.CreateVolume(
-                            new UUID(5, i), "volume-" + i, 1 << 30, 0, new VolumePolicy(3, 1)));
+            catalog.create("volume-" + i, 1 << 30, 3);
         }
         catalog.submit(
                 new Command.CreateVolume(
                         new UUID(5, 40), "large", 1 << 30, 0, new VolumePolicy(3, 1), 4096));
-        catalog.submit(
-                new Command.PlanSnapshots(
-                        new UUID(6, 6),
-                        List.of(new Command.WantedSnapshot("volume-7", "monday")),
-                        1));
+        catalog.snapshot("volume-7", "monday", 1);
         Answer all = catalog.ask(new Query.CopyTables(new UUID(7, 7), 0));
         rows.addAll(assertInstanceOf(Answer.TablePart.class, all).rows());
         file = directory.resolve("tables");

@@ -33,7 +33,7 @@ import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.cluster.MetadataRequests;
-import io.ashlar.ops.runner.TestCatalog;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a restored volume or a clone gets from its original, with an in-memory metadata group. */
 class InheritanceTest implements ClusterAccess {
+
     private static final Recurrence DAILY = new Recurrence(Period.parse("1d"), 7200);
     private static final Map<String, String> GOLD = Map.of("tier", "gold");
     private static final AppliedSchedule SNAPSHOTS =
@@ -56,7 +57,7 @@ class InheritanceTest implements ClusterAccess {
     private static final AppliedSchedule BACKUPS =
             new AppliedSchedule(backupsTo("/store"), false, false, true);
 
-    private final TestCatalog catalog = new TestCatalog();
+    private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
     private final List<String> warnings = new ArrayList<>();
     private Backup backup = backupOfDeleted("db");
     private VolumePolicy policy = new VolumePolicy(1, 1, new VolumeLimits(500, 0, Duration.ZERO));
@@ -273,8 +274,8 @@ class InheritanceTest implements ClusterAccess {
 
     @Test
     void aVolumeThatLosesItsPlacementGetsTheDefaultNumberOfMirrors() {
-        catalog.addServer(2);
-        catalog.addServer(3);
+        catalog.addServer(2, "zone");
+        catalog.addServer(3, "zone");
         policy = new VolumePolicy(2, 1).withStrictZones(true);
 
         assertEquals(PolicyChange.DEFAULT, restore("db").policy());

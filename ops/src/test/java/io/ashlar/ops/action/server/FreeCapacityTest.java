@@ -1,19 +1,18 @@
 package io.ashlar.ops.action.server;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,22 +22,12 @@ class FreeCapacityTest {
 
     private static final long GIB = 1L << 30;
 
-    private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
+    private final MemoryCluster catalog = new MemoryCluster(() -> 0);
     private int servers;
 
     private void server(String zone, long gib) {
         int n = ++servers;
-        catalog.submit(
-                new Command.RegisterServer(
-                        new ServerId("s" + n),
-                        new UUID(3, n),
-                        1,
-                        zone,
-                        new HostPort("host-" + n, 7000),
-                        new HostPort("host-" + n, 8000),
-                        List.of(
-                                new Command.OfferedDevice(
-                                        new DeviceId(new UUID(4, n)), "/disk", gib * GIB))));
+        catalog.register(n, "s" + n, zone, device(n, "/disk", gib * GIB));
     }
 
     private static Command create(String name, long size, int mirrors) {
@@ -87,7 +76,7 @@ class FreeCapacityTest {
         server("a", 1);
         server("b", 2);
         server("c", 4);
-        catalog.submit(new Command.ExpireServer(new ServerId("s2"), 1));
+        catalog.submit(new Command.ExpireServer(new ServerId("s2"), 2));
         catalog.submit(new Command.DrainServer(new ServerId("s3"), true));
         assertEquals(new FreeCapacity(GIB, 10 * GIB), free(new VolumePolicy(1, 1)));
     }

@@ -10,15 +10,16 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.MetadataRequests;
-import io.ashlar.ops.console.MemoryCluster;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 class BlockedCopiesTest {
+
     @Test
     void aStalledCopyEndsOnlyTheWaitsForItsVolume() {
-        MemoryCluster cluster = new MemoryCluster();
+        MemoryCluster cluster = MemoryCluster.withMarkup();
         cluster.create("db", 1);
         cluster.create("other", 1);
         MetadataRequests metadata = MetadataRequests.over(cluster);

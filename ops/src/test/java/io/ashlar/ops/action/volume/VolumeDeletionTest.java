@@ -7,8 +7,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.DeleteVolume;
-import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
@@ -16,9 +14,10 @@ import io.ashlar.ops.action.rewrite.RestoreHolds;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.HangingFile;
 import io.ashlar.ops.backup.SampleBackups;
-import io.ashlar.ops.cli.InProcessCommand;
+import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.cluster.MetadataRequests;
-import io.ashlar.ops.console.MemoryCluster;
+import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,27 +38,11 @@ class VolumeDeletionTest {
 
     private static final UUID ID = new UUID(7, 7);
 
-    private final Group group = new Group();
+    private final FaultyClient group = new FaultyClient();
     private int pauses;
 
-    /** A fake metadata group in which the lease ends after {@code rejections} requests. */
-    private static final class Group implements MetadataClient {
-        Answer first = IN_USE;
-        int rejections;
-        int requests;
-
-        @Override
-        public Answer submit(Command command) {
-            return requests++ < rejections ? first : new Answer.Done();
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            throw new IllegalStateException("nothing is asked");
-        }
-
-        @Override
-        public void close() {}
+    VolumeDeletionTest() {
+        group.on(Command.class).answer(_ -> new Answer.Done());
     }
 
     private Answer delete() {
@@ -68,23 +51,23 @@ class VolumeDeletionTest {
 
     @Test
     void waitsForAnIdleLeaseToEnd() {
-        group.rejections = 12;
+        group.on(Command.class).times(12).answer(_ -> IN_USE);
         assertEquals(new Answer.Done(), delete());
         assertEquals(12, pauses);
     }
 
     @Test
     void givesUpOnAVolumeThatIsInUse() {
-        group.rejections = Integer.MAX_VALUE;
+        var requests = group.on(Command.class).answer(_ -> IN_USE);
         assertEquals(IN_USE, delete());
-        assertEquals(30, group.requests);
+        assertEquals(30, requests.seen());
     }
 
     @Test
     void doesNotRetryOtherErrors() {
-        group.first = new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume 'v'");
-        group.rejections = 1;
-        assertEquals(group.first, delete());
+        Answer missing = new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume 'v'");
+        group.on(Command.class).times(1).answer(_ -> missing);
+        assertEquals(missing, delete());
         assertEquals(0, pauses);
     }
 
@@ -95,7 +78,7 @@ class VolumeDeletionTest {
 
     /** Returns a cluster whose volume "v" has a restore that holds a backup in the store. */
     private static MemoryCluster restoring(Path store) {
-        MemoryCluster cluster = new MemoryCluster();
+        MemoryCluster cluster = MemoryCluster.withMarkup();
         cluster.create("v", 1);
         VolumeId volume = MetadataRequests.over(cluster).volume("v").volume().id();
         RewriteRow row =
@@ -145,7 +128,7 @@ class VolumeDeletionTest {
         Files.move(unmounted, store);
         assertEquals(1, holds(store));
         String advice = warnings.getFirst().replaceAll(".*run 'ashlar (.*)'", "$1");
-        InProcessCommand.run(cluster, List.of(advice.split(" ", -1)));
+        CommandRunner.on(cluster).ashlar(advice);
         assertEquals(0, holds(store));
     }
 

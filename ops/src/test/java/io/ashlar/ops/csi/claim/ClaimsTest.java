@@ -16,17 +16,13 @@ import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DeletionSettings;
-import io.ashlar.metadata.model.ExtentCut;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
@@ -47,7 +43,8 @@ import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.NamedSnapshot;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.Zones;
-import io.ashlar.ops.runner.TestCatalog;
+import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +56,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,7 +70,8 @@ class ClaimsTest {
     private static final String SCHEDULES =
             "snapshotEvery=1h snapshotKeep=24 backupEvery=1d backupAt=02:00 backupKeep=2 backupKeepWeekly=4 backupDrillEvery=1w";
 
-    private final TestCatalog catalog = new TestCatalog();
+    private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
+    private final FaultyClient client = new FaultyClient(catalog);
     private final List<Command> commands = new ArrayList<>();
 
     /** The number of the command that fails, and whether it takes effect first. */
@@ -88,7 +85,7 @@ class ClaimsTest {
     /** Another process's command, which takes effect just before CreateVolume reads its result. */
     private Optional<Command> concurrent = Optional.empty();
 
-    private final Cluster cluster = new CsiCluster(new Faulty(), Optional::empty);
+    private final Cluster cluster = new CsiCluster(client, Optional::empty);
     private final OperationLocks locks = new OperationLocks();
     private final Restores restores =
             new Restores(
@@ -102,6 +99,8 @@ class ClaimsTest {
 
     ClaimsTest(@TempDir Path account) {
         this.account = account;
+        client.on(Command.class).answer(this::submitOrFail);
+        client.on(Query.ShowVolume.class).before(_ -> concurrent.ifPresent(catalog::submit));
         api = new FakeApiServer(account);
         kubernetes = new KubernetesApi(api.address().address(), account);
         monitor = newMonitor();
@@ -117,30 +116,16 @@ class ClaimsTest {
         restores.close();
     }
 
-    private final class Faulty implements MetadataClient {
-        @Override
-        public Answer submit(Command command) {
-            boolean fails = commands.size() == failing;
-            commands.add(command);
-            if (!fails) {
-                return catalog.submit(command);
-            }
-            if (onlyTheReplyIsLost) {
-                catalog.submit(command);
-            }
-            throw new StorageException(refusal, "refused");
+    private Answer submitOrFail(Command command) {
+        boolean fails = commands.size() == failing;
+        commands.add(command);
+        if (!fails) {
+            return catalog.submit(command);
         }
-
-        @Override
-        public Answer ask(Query query) {
-            if (query instanceof Query.ShowVolume) {
-                concurrent.ifPresent(catalog::submit);
-            }
-            return catalog.ask(query);
+        if (onlyTheReplyIsLost) {
+            catalog.submit(command);
         }
-
-        @Override
-        public void close() {}
+        throw new StorageException(refusal, "refused");
     }
 
     private static Map<String, String> pairs(String text) {
@@ -419,32 +404,8 @@ class ClaimsTest {
     }
 
     private void take(String name, String snapshot) {
-        VolumeRow volume = volume(name);
-        ServerRow server =
-                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers().getFirst();
-        Holder holder = new Holder(server.id(), server.nonce());
-        long epoch =
-                cluster.submit(
-                                new Command.AcquireLease(volume.id(), holder, true),
-                                Answer.LeaseGranted.class)
-                        .epoch();
-        cluster.submit(
-                new Command.PlanSnapshots(
-                        UUID.randomUUID(),
-                        List.of(new Command.WantedSnapshot(name, snapshot)),
-                        1,
-                        false),
-                Answer.class);
-        cluster.submit(
-                new Command.SnapshotTaken(
-                        volume.id(),
-                        NamedSnapshot.ofVolume(cluster, name).getLast().row().id(),
-                        epoch,
-                        volume.extents().stream()
-                                .map(id -> new ExtentCut(id, epoch, epoch))
-                                .toList()),
-                Answer.Done.class);
-        catalog.submit(new Command.ReleaseLease(volume.id(), holder, epoch));
+        catalog.takeSnapshot(name, snapshot);
+        catalog.release(volume(name).id());
     }
 
     @Test

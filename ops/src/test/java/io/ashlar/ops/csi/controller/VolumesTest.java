@@ -8,16 +8,13 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.csi.Cluster;
@@ -31,16 +28,14 @@ import io.ashlar.ops.csi.message.ControllerCalls.Expanded;
 import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.Methods;
-import io.ashlar.ops.csi.service.NamedSnapshot;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.Zones;
-import io.ashlar.ops.runner.TestCatalog;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,10 +145,10 @@ class VolumesTest {
                                 Map.of())));
     }
 
-    /** Plays the coordinators of a {@link TestCatalog}. */
+    /** Plays the coordinators of a {@link MemoryCluster}. */
     private static final class FakeCluster implements Cluster {
 
-        private final TestCatalog catalog = new TestCatalog();
+        private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
         private boolean labelsAreSupported = true;
 
         VolumeRow row(String volume) {
@@ -162,7 +157,7 @@ class VolumesTest {
 
         VolumeRow lease(String volume) {
             if (row(volume).lease().holder().isEmpty()) {
-                Holder holder = new Holder(new ServerId("server-1"), 7);
+                Holder holder = catalog.process(1);
                 submit(new Command.AcquireLease(row(volume).id(), holder, false), Answer.class);
             }
             return row(volume);
@@ -185,17 +180,7 @@ class VolumesTest {
 
         @Override
         public void take(SnapshotName name) {
-            VolumeRow volume = lease(name.volume());
-            long epoch = volume.lease().epoch();
-            List<Command.WantedSnapshot> wanted =
-                    List.of(new Command.WantedSnapshot(name.volume(), name.snapshot()));
-            submit(new Command.PlanSnapshots(UUID.randomUUID(), wanted, 1, false), Answer.class);
-            SnapshotRow planned = NamedSnapshot.find(this, name).orElseThrow().row();
-            List<ExtentCut> points =
-                    volume.extents().stream().map(id -> new ExtentCut(id, epoch, 1)).toList();
-            submit(
-                    new Command.SnapshotTaken(volume.id(), planned.id(), epoch, points),
-                    Answer.Done.class);
+            catalog.takeSnapshot(name.volume(), name.snapshot());
         }
 
         @Override
