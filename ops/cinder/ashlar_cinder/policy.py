@@ -23,16 +23,21 @@ def _boolean(text: str) -> bool:
 
 SPECS: Mapping[str, tuple[str, Callable[[str], object]]] = {
     "ashlar:mirrors": ("mirrors", _number),
+    "ashlar:min_in_sync": ("minInSync", _number),
     "ashlar:min_copies": ("minCopies", _number),
     "ashlar:device_class": ("deviceClass", str),
     "ashlar:strict_zones": ("strictZones", _boolean),
     "ashlar:burst_seconds": ("burstSeconds", _number),
+    "ashlar:compression": ("compression", str),
     **{key: (field, _number) for key, field in LIMITS.items()},
 }
 
 
 def defaults(mirrors: int, device_class: str) -> Json:
-    """Names every setting, so that a clone or a retyped volume keeps none of another type."""
+    """Resets placement and limits, so that a clone or a retyped volume keeps none of another type.
+
+    Other settings are sent only if a type names them, because an earlier API refuses them.
+    """
     return {"mirrors": mirrors, "minInSync": 1, "minCopies": 1, "deviceClass": device_class,
             "strictZones": False, "iops": 0, "bytesPerSecond": 0, "burstSeconds": 0}
 

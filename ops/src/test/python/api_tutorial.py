@@ -125,8 +125,10 @@ def backup_and_restore():
     write("partial", 0xdd, 3 * MIB)
     job = finish(restore(), "failed")
     assert job.error.code == "ALREADY_EXISTS", job
-    # With this label, the volume is what a killed attempt at the job leaves.
-    volumes.change_labels("partial", ashlar.LabelChange(set={"ashlar.io/restoring": job.id}))
+    # ApiIT sets the label that a killed attempt at the job leaves. The API refuses to set it.
+    volumes.change_labels("partial", ashlar.LabelChange(set={"job": job.id}))
+    print("waiting for the label", flush=True)
+    until("the label", lambda: "ashlar.io/restoring" in volumes.get_volume("partial").labels)
     assert finish(restore()).result.kept_snapshot
     check_content("partial")
     assert volumes.get_volume("partial").labels == {"ashlar.io/restored-by": job.id}

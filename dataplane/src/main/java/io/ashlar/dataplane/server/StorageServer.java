@@ -34,7 +34,6 @@ import io.ashlar.dataplane.server.attach.VolumeCatalog;
 import io.ashlar.dataplane.server.attach.VolumeLookup;
 import io.ashlar.dataplane.server.attach.VolumeOpener;
 import io.ashlar.dataplane.server.control.AddressBook;
-import io.ashlar.dataplane.server.control.CompressionSettings;
 import io.ashlar.dataplane.server.control.DeletedVolumes;
 import io.ashlar.dataplane.server.control.DuplicateWarning;
 import io.ashlar.dataplane.server.control.FlushReports;
@@ -48,6 +47,7 @@ import io.ashlar.dataplane.server.control.PeriodicTasks;
 import io.ashlar.dataplane.server.control.ReachabilityCheck;
 import io.ashlar.dataplane.server.control.Reconnections;
 import io.ashlar.dataplane.server.control.Registration;
+import io.ashlar.dataplane.server.control.SettingsCache;
 import io.ashlar.dataplane.server.control.SizeReports;
 import io.ashlar.dataplane.server.control.SpaceGrants;
 import io.ashlar.dataplane.server.device.BadPagesFile;
@@ -86,6 +86,8 @@ import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
@@ -103,6 +105,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -311,10 +314,11 @@ public final class StorageServer implements AutoCloseable {
                         devices.stores(),
                         copies.flattens(),
                         notices::work);
-        CompressionSettings compression = new CompressionSettings(client);
-        Runnable pollCompression =
-                tasks.every(CompressionSettings.INTERVAL, "compression", compression::poll);
-        Predicate<VolumeId> compressed = compression.selector(pollCompression);
+        SettingsCache cache = new SettingsCache(client);
+        Runnable pollSettings = tasks.every(SettingsCache.INTERVAL, "compression", cache::poll);
+        Function<VolumeId, VolumeSettings> volumeSettings = cache.lookup(pollSettings);
+        Predicate<VolumeId> compressed =
+                volume -> volumeSettings.apply(volume).isSet(VolumeSetting.COMPRESSION);
         copies.flattens().measure(compressed, StoredSize::of);
         Runnable pollSpace =
                 tasks.whileNeeded(
@@ -324,7 +328,7 @@ public final class StorageServer implements AutoCloseable {
                         () -> {
                             space.poll();
                             if (space.due()) {
-                                pollCompression.run(); // a reservation may rely on a new setting
+                                pollSettings.run(); // a reservation may rely on a new setting
                             }
                         });
         Supplier<ServerReport> report =

@@ -40,6 +40,7 @@ import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorStatus;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
@@ -813,14 +814,16 @@ public sealed interface Answer {
     }
 
     /**
-     * The compressed volumes among those in a query. {@code changes} differs once any volume's
-     * setting has changed.
+     * The compressed volumes among those in a query, and the rows of settings of all of them.
+     * {@code changes} differs once any volume's setting has changed.
      */
     @Internal
-    record CompressedVolumes(long changes, List<VolumeId> volumes) implements Answer {
-        /** Copies the list. */
+    record CompressedVolumes(long changes, List<VolumeId> volumes, List<SettingsRow> rows)
+            implements Answer {
+        /** Copies the lists. */
         public CompressedVolumes {
             volumes = List.copyOf(volumes);
+            rows = List.copyOf(rows);
         }
     }
 

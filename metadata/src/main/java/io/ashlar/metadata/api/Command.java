@@ -1163,9 +1163,24 @@ public sealed interface Command {
     @Internal
     record PurgeVolume(VolumeId volume, long deletedMillis, String reason) implements Command {}
 
-    /** Turns a volume's delete protection on or off. Answered with {@code Done}. */
+    /**
+     * Changes any number of a volume's settings, or none if one is refused. Answered with {@code
+     * Volume}.
+     *
+     * @param settings the values by the key of their {@code VolumeSetting}
+     */
     @Internal
-    record ProtectVolume(String name, boolean enabled) implements Command {}
+    record ChangeSettings(String volume, Map<String, String> settings) implements Command {}
+
+    /** Creates a volume with settings that its row cannot hold. Answered with {@code Volume}. */
+    @Internal
+    record CreateWithSettings(CreateVolume creation, Map<String, String> settings)
+            implements Command {}
+
+    /** The same for a clone. The settings replace those that it would inherit. */
+    @Internal
+    record CloneWithSettings(CloneSnapshot creation, Map<String, String> settings)
+            implements Command {}
 
     /**
      * Drops a group's offered point, or earlier points of a replica, to free space. The leader

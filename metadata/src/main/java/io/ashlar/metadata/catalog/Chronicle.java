@@ -38,6 +38,8 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -169,11 +171,16 @@ public final class Chronicle {
                                         e.volume().value(),
                                         e.reason()));
             }
-            case Event.VolumeProtected e ->
-                    volume(
-                            e.enabled() ? NewsKind.VOLUME_PROTECTED : NewsKind.VOLUME_UNPROTECTED,
-                            name(e.volume()),
-                            0);
+            case Event.CreatedWithSettings e -> watch(e.creation());
+            case Event.VolumeSettingsChanged e -> {
+                VolumeId id = e.policy().volume();
+                boolean protect =
+                        VolumeSettings.parse(e.next()).isSet(VolumeSetting.DELETE_PROTECTION);
+                NewsKind kind = protect ? NewsKind.VOLUME_PROTECTED : NewsKind.VOLUME_UNPROTECTED;
+                yield protect == DeletionRule.isProtected(tables, id)
+                        ? NOTHING
+                        : volume(kind, name(id), 0);
+            }
             case Event.SnapshotDeleted e -> snapshot(e);
             case Event.SnapshotGivenUp e -> givenUp(e);
             case Event.SnapshotExpired e -> expired(e);

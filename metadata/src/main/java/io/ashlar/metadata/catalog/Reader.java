@@ -30,7 +30,6 @@ import io.ashlar.metadata.catalog.query.SnapshotSearch;
 import io.ashlar.metadata.catalog.query.SubsystemLists;
 import io.ashlar.metadata.catalog.query.UsageLists;
 import io.ashlar.metadata.catalog.query.VolumeLists;
-import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.CopyBudgetRule;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
@@ -40,6 +39,7 @@ import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
+import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -100,7 +100,7 @@ public final class Reader {
             case Query.ShowDeletion() -> new Answer.Deletion(DeletionRule.settings(tables));
             case Query.ListDeletedVolumes q -> DeletedVolumeLists.answer(tables, q);
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
-            case Query.ShowCompression q -> CompressionRule.answer(tables, q);
+            case Query.ShowCompression q -> SettingsRule.answer(tables, q);
             case Query.ListReplications q ->
                     ReplicationRule.answer(
                             tables,

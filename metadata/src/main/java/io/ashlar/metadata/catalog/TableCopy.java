@@ -86,8 +86,8 @@ public final class TableCopy {
         tables.table(Schema.DELETION_SETTINGS)
                 .scan((_, row) -> to.accept(new TableRow.Deletion(row)));
         tables.table(Schema.DELETED_VOLUMES).scan((_, row) -> to.accept(new TableRow.Deleted(row)));
-        tables.table(Schema.PROTECTED_VOLUMES)
-                .scan((id, _) -> to.accept(new TableRow.ProtectedVolume(id)));
+        tables.table(Schema.VOLUME_SETTINGS)
+                .scan((_, row) -> to.accept(new TableRow.Settings(row)));
         tables.requests().scan((id, made) -> to.accept(new TableRow.Request(id, made)));
     }
 
@@ -147,8 +147,8 @@ public final class TableCopy {
                             r);
             case TableRow.Deleted(var r) ->
                     add("deleted volume", tables.table(Schema.DELETED_VOLUMES), r.key(), r);
-            case TableRow.ProtectedVolume(var id) ->
-                    add("protected volume", tables.table(Schema.PROTECTED_VOLUMES), id, id);
+            case TableRow.Settings(var r) ->
+                    add("row of settings", tables.table(Schema.VOLUME_SETTINGS), r.volume(), r);
             case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
         }
     }
@@ -280,11 +280,13 @@ public final class TableCopy {
                                                 + key
                                                 + " is missing, or is not published to "
                                                 + DeletedVolume.NODE));
-        tables.table(Schema.PROTECTED_VOLUMES)
+        tables.table(Schema.VOLUME_SETTINGS)
                 .scan((id, _) ->
                         check(
-                                JobRule.isAlive(tables, id),
-                                () -> "protected volume " + id + " is missing"));
+                                DeletionRule.isProtected(tables, id)
+                                        ? JobRule.isAlive(tables, id)
+                                        : tables.volumes().get(id).isPresent(),
+                                () -> "volume " + id + " has settings, but is missing"));
     }
 
     private static void checkFormerNames(Tables tables) {

@@ -50,6 +50,7 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -1294,12 +1295,40 @@ public sealed interface Event {
         }
     }
 
-    /** A volume's delete protection was turned on or off. Precondition: it is not deleted. */
+    /**
+     * A volume's settings changed together. Precondition: it is not deleted, and has the expected
+     * policy, labels and row of settings.
+     */
     @Internal
-    record VolumeProtected(VolumeId volume, boolean enabled) implements Event {
+    record VolumeSettingsChanged(
+            VolumeConfigured policy,
+            VolumeLabelled labels,
+            Map<String, String> expected,
+            Map<String, String> next)
+            implements Event {
         @Override
         public int level() {
-            return Feature.UNDELETE.peerLevel();
+            return SettingsRow.level(next);
+        }
+    }
+
+    /** A volume was created with a row of settings. */
+    @Internal
+    record CreatedWithSettings(VolumeCreated creation, Map<String, String> settings)
+            implements Event {
+        @Override
+        public Optional<Counters> numberedFrom() {
+            return creation.numberedFrom();
+        }
+
+        @Override
+        public Event unwrapped() {
+            return creation;
+        }
+
+        @Override
+        public int level() {
+            return SettingsRow.level(settings);
         }
     }
 

@@ -99,7 +99,9 @@ public enum Feature {
     IDLE_EXTENTS(14, 9),
     /** Replication to another cluster. */
     REPLICATION(13, 8),
-    /** The undelete period, delete protection, and the cluster's settings for deletion. */
+    /** The table of volumes' settings, and atomic changes of several settings. */
+    VOLUME_SETTINGS(14, 0),
+    /** The undelete period, and the cluster's settings for deletion. */
     UNDELETE(14, 9);
 
     private final int peerLevel;

@@ -23,10 +23,10 @@ public final class Labels {
     public static final int MAX_TOTAL_BYTES = 8 << 10;
 
     /** The label that marks a new volume from its creation until its restore is complete. */
-    public static final String RESTORING = "ashlar.io/restoring";
+    public static final String RESTORING = SystemLabel.RESTORING.key();
 
     /** The label that names the request that has restored a volume. */
-    public static final String RESTORED_BY = "ashlar.io/restored-by";
+    public static final String RESTORED_BY = SystemLabel.RESTORED_BY.key();
 
     private static final Pattern KEY =
             Pattern.compile(

@@ -37,7 +37,7 @@ public record RewriteRow(
     public static final String NODE = "ashlar.io/rewrite";
 
     /** The label that describes a volume's rewrite. */
-    public static final String LABEL = "ashlar.io/rewriting";
+    public static final String LABEL = SystemLabel.REWRITING.key();
 
     /** The ways in which a rewrite ends. */
     public enum End {

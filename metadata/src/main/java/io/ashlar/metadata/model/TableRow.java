@@ -93,9 +93,9 @@ public sealed interface TableRow {
     @Internal
     record Deleted(DeletedVolume row) implements TableRow {}
 
-    /** A row of the table of volumes with delete protection. */
+    /** A row of the table of volumes' settings. */
     @Internal
-    record ProtectedVolume(VolumeId volume) implements TableRow {}
+    record Settings(SettingsRow row) implements TableRow {}
 
     /** The cluster's settings for deletion. */
     @Internal

@@ -5,8 +5,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Whether devices compress a volume's blocks. The setting is a label, so exports, backups and ETags
@@ -20,7 +18,7 @@ public enum VolumeCompression {
     ZSTD;
 
     /** The key of the label. */
-    public static final String LABEL = "ashlar.io/compression";
+    public static final String LABEL = SystemLabel.COMPRESSION.key();
 
     /** Returns the setting in these labels. */
     public static VolumeCompression of(Map<String, String> labels) {
@@ -38,13 +36,6 @@ public enum VolumeCompression {
                             "compression must be zstd or off, not '%s'"
                                     .formatted(Utf8.oneLine(text, 40)));
         };
-    }
-
-    /** Returns the labels with a setting, if one is given. */
-    public static Map<String, String> addTo(Map<String, String> labels, Optional<String> setting) {
-        Map<String, String> all = new TreeMap<>(labels);
-        setting.ifPresent(text -> all.put(LABEL, parse(text).toString()));
-        return all;
     }
 
     @Override

@@ -36,6 +36,7 @@ import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
+import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
@@ -572,12 +573,12 @@ public final class Schema {
                     message(DeletedVolume.class),
                     StorageFormat.DELETION);
 
-    /** The ids of the volumes with delete protection. */
-    public static final TableSpec<VolumeId, VolumeId> PROTECTED_VOLUMES =
+    /** The settings that are not in a volume's row. A volume with only defaults has no row here. */
+    public static final TableSpec<VolumeId, SettingsRow> VOLUME_SETTINGS =
             declare(
-                    "protected_volumes",
+                    "volume_settings",
                     KeyFormat.VOLUME,
-                    KeyFormat.VOLUME.layout(),
+                    message(SettingsRow.class),
                     StorageFormat.DELETION);
 
     /** Has one row, once the settings were changed. */

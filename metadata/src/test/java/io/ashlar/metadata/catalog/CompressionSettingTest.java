@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.crypt.MasterId;
@@ -10,7 +11,11 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
@@ -46,10 +51,13 @@ class CompressionSettingTest {
                         .id();
         Query query = new Query.ShowCompression(List.of(db, clone, new VolumeId(99)));
         assertEquals(
-                new Answer.CompressedVolumes(1, List.of(db, clone)), cluster.catalog.ask(query));
+                new Answer.CompressedVolumes(1, List.of(db, clone), List.of()),
+                cluster.catalog.ask(query));
 
         cluster.accepted(new Command.SetLabels("db", Map.of(), Set.of(VolumeCompression.LABEL)));
-        assertEquals(new Answer.CompressedVolumes(2, List.of(clone)), cluster.catalog.ask(query));
+        assertEquals(
+                new Answer.CompressedVolumes(2, List.of(clone), List.of()),
+                cluster.catalog.ask(query));
         assertEquals(Map.of(VolumeCompression.LABEL, "off"), cluster.row(db).labels());
     }
 
@@ -73,6 +81,43 @@ class CompressionSettingTest {
                         .contains("without compression"));
         cluster.accepted(set("off"));
         assertEquals(Map.of(), cluster.row(db).labels());
+    }
+
+    @Test
+    void aChangeOfSeveralSettingsIsStaleAsAWhole() {
+        Command all =
+                new Command.ChangeSettings(
+                        "db",
+                        Map.of("compression", "zstd", "iops", "500", "deleteProtection", "true"));
+        for (Map<String, String> other :
+                List.of(
+                        Map.of("mirrors", "2"),
+                        Map.of("compression", "zstd"),
+                        Map.of("deleteProtection", "true"))) {
+            Event planned = cluster.plan(all);
+            cluster.accepted(new Command.ChangeSettings("db", other));
+            assertFalse(cluster.applies(planned));
+            assertEquals(0, cluster.row(db).policy().limits().iops());
+        }
+        assertEquals(
+                new Answer.CompressedVolumes(
+                        3,
+                        List.of(db),
+                        List.of(new SettingsRow(db, Map.of("deleteProtection", "true")))),
+                cluster.catalog.ask(new Query.ShowCompression(List.of(db))));
+        cluster.refused(
+                ErrorCode.WRONG_VERSION, new Command.ChangeSettings("db", Map.of("later", "1")));
+    }
+
+    @Test
+    void aCreationWithSettingsCountsAgainstTheQuota() {
+        long token = cluster.token("t", Role.VOLUMES, "d", new Quota(0, 1));
+        cluster.refused(
+                ErrorCode.OVER_QUOTA,
+                ApiCluster.as(
+                        token,
+                        new Command.CreateWithSettings(
+                                ApiCluster.newVolume("d2"), Map.of("deleteProtection", "true"))));
     }
 
     @Test

@@ -116,7 +116,8 @@ final class PairCommands {
                 new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),
                 new Command.SetLabels(name, Map.of(), PairCluster.GOLD.keySet()),
                 new Command.FlattenVolume(id),
-                new Command.ProtectVolume(name, true),
+                new Command.ChangeSettings(name, Map.of("deleteProtection", "true")),
+                new Command.ChangeSettings(name, Map.of("compression", "zstd", "iops", "500")),
                 new Command.UndeleteVolume(id, ""),
                 new Command.UndeleteVolume(id, "undeleted"),
                 new Command.PurgeVolume(id, 0, ""),
@@ -145,6 +146,19 @@ final class PairCommands {
         add(
                 delete,
                 withToken(delete),
+                new Command.CreateWithSettings(
+                        new Command.CreateVolume(
+                                new UUID(78, 1), "protected", 1 << 20, 0, volume.policy()),
+                        Map.of("deleteProtection", "true")),
+                new Command.CloneWithSettings(
+                        new Command.CloneSnapshot(
+                                new UUID(78, 2),
+                                volume.name(),
+                                row.name(),
+                                "protected",
+                                0,
+                                volume.policy()),
+                        Map.of("deleteProtection", "true")),
                 new Command.LabelSnapshot(
                         row.name(),
                         new Command.SetLabels(volume.name(), PairCluster.GOLD, Set.of())),

@@ -69,7 +69,7 @@ class UndeleteTest {
         for (TableSpec<?, ?> spec :
                 List.of(
                         Schema.DELETED_VOLUMES,
-                        Schema.PROTECTED_VOLUMES,
+                        Schema.VOLUME_SETTINGS,
                         Schema.DELETION_SETTINGS,
                         Schema.NAMES,
                         Schema.FORMER_NAMES,
@@ -402,14 +402,14 @@ class UndeleteTest {
                         new Command.DeletePermanently(DELETE),
                         ApiCluster.as(c.token("admin", Role.ADMIN, "", Quota.NONE), DELETE));
         List<Event> planned = deletions.stream().map(c::plan).toList();
-        c.accepted(new Command.ProtectVolume("db", true));
+        c.accepted(new Command.ChangeSettings("db", Map.of("deleteProtection", "true")));
         planned.forEach(event -> assertFalse(c.applies(event)));
         deletions.forEach(command ->
                 assertTrue(
                         c.refused(ErrorCode.CONFLICT, command)
                                 .contains("'ashlar volume unprotect db'")));
         theTablesAreConsistent();
-        c.accepted(new Command.ProtectVolume("db", false));
+        c.accepted(new Command.ChangeSettings("db", Map.of("deleteProtection", "false")));
         c.accepted(DELETE);
     }
 
@@ -418,9 +418,9 @@ class UndeleteTest {
         PairCluster site = new PairCluster();
         assertTrue(site.replication.rejoin());
         Command delete = new Command.DeleteReplication(PairReplication.GROUP, true);
-        site.accepted(new Command.ProtectVolume("db", true));
+        site.accepted(new Command.ChangeSettings("db", Map.of("deleteProtection", "true")));
         assertEquals(Rejections.ofProtectedVolume("db"), site.submit(delete));
-        site.accepted(new Command.ProtectVolume("db", false));
+        site.accepted(new Command.ChangeSettings("db", Map.of("deleteProtection", "false")));
         site.accepted(delete);
     }
 

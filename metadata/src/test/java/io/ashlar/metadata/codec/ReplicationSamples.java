@@ -45,16 +45,8 @@ final class ReplicationSamples {
                                     "db",
                                     true,
                                     "identity",
-                                    3,
-                                    2,
-                                    2,
-                                    "ssd",
-                                    true,
-                                    100,
-                                    200,
-                                    300,
+                                    Map.of("iops", "100"),
                                     Map.of("a", "b"),
-                                    true,
                                     true)),
                     List.of(new MemberSchedule(List.of(0), 60, 5, 7)));
     static final ExtentReservation SPACE = new ExtentReservation(new ExtentId(3), 8192, 4096);

@@ -108,6 +108,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.ServerVolume;
+import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -315,6 +316,9 @@ public final class Samples {
                             MirrorContent.PARTIAL,
                             new MirrorId(4),
                             MirrorContent.MISSING));
+
+    private static final SettingsRow STORED =
+            new SettingsRow(VOLUME, Map.of("deleteProtection", "true"));
 
     private Samples() {}
 
@@ -626,7 +630,16 @@ public final class Samples {
                         AT + 1),
                 new Event.VolumeUndeleted(VOLUME, AT, "db", AT + 1),
                 new Event.VolumePurged(VOLUME, AT, "for space"),
-                new Event.VolumeProtected(VOLUME, true),
+                new Event.VolumeSettingsChanged(
+                        new Event.VolumeConfigured(
+                                VOLUME, new VolumePolicy(3, 1), new VolumePolicy(2, 1)),
+                        new Event.VolumeLabelled(VOLUME, Map.of(), LABELS),
+                        Map.of("a", "b"),
+                        STORED.settings()),
+                new Event.CreatedWithSettings(
+                        new Event.VolumeCreated(
+                                UUID_1, new Counters(1, 2, 3), VOLUME_ROW, List.of(), List.of()),
+                        STORED.settings()),
                 new Event.IdentityAdopted(ReplicationSamples.IDENTITY),
                 new Event.ReplicationRevised(
                         ReplicationSamples.GROUP.withVolumes(
@@ -830,7 +843,15 @@ public final class Samples {
                         new Command.DeleteVolume("db", true, true, true, Optional.of(VOLUME))),
                 new Command.UndeleteVolume(VOLUME, "db"),
                 new Command.PurgeVolume(VOLUME, AT, "for space"),
-                new Command.ProtectVolume("db", true),
+                new Command.ChangeSettings("db", STORED.settings()),
+                new Command.CreateWithSettings(
+                        new Command.CreateVolume(
+                                UUID_1, "db", 8192, 1 << 20, new VolumePolicy(3, 1), 4096, LABELS),
+                        STORED.settings()),
+                new Command.CloneWithSettings(
+                        new Command.CloneSnapshot(
+                                UUID_1, "db", "s", "copy", 8192, new VolumePolicy(3, 1), LABELS),
+                        STORED.settings()),
                 new Command.AdoptIdentity(ReplicationSamples.IDENTITY),
                 new Command.AddToReplication("shop", List.of("db"), UUID_1),
                 new Command.MatchVolumes(
@@ -1463,8 +1484,8 @@ public final class Samples {
                                 List.of(new TableRow.LabelledSnapshot(SNAPSHOT_LABELS)), true)),
                 new Reply.Answered(
                         new Answer.Contents(
-                                List.of(new VolumeContent(VOLUME, "base@s", -1, false)))),
-                new Reply.Answered(new Answer.CompressedVolumes(3, List.of(VOLUME))),
+                                List.of(new VolumeContent(VOLUME, "base@s", -1, Map.of())))),
+                new Reply.Answered(new Answer.CompressedVolumes(3, List.of(VOLUME), List.of())),
                 new Reply.Answered(
                         new Answer.Replications(
                                 List.of(
@@ -1493,12 +1514,14 @@ public final class Samples {
                         new Answer.DeletedVolumes(
                                 List.of(new RecoverableVolume(VOLUME_ROW, AT, AT + 1)), "db~300")),
                 new Reply.Answered(
-                        new Answer.Contents(List.of(new VolumeContent(VOLUME, "", 1, true)))),
+                        new Answer.Contents(
+                                List.of(new VolumeContent(VOLUME, "", 1, STORED.settings())))),
+                new Reply.Answered(new Answer.CompressedVolumes(3, List.of(), List.of(STORED))),
                 new Reply.Answered(
                         new Answer.TablePart(
                                 List.of(
                                         new TableRow.Deleted(DELETED),
-                                        new TableRow.ProtectedVolume(VOLUME)),
+                                        new TableRow.Settings(STORED)),
                                 true)),
                 new Reply.Answered(
                         new Answer.AppliedSchedules(
@@ -1557,7 +1580,7 @@ public final class Samples {
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
         tables.table(Schema.DELETED_VOLUMES).put(DELETED.key(), DELETED);
-        tables.table(Schema.PROTECTED_VOLUMES).put(VOLUME, VOLUME);
+        tables.table(Schema.VOLUME_SETTINGS).put(VOLUME, STORED);
         tables.table(Schema.DELETION_SETTINGS).put(DeletionSettings.KEY, DELETION);
         tables.table(Schema.REMOTES).put("dr", ReplicationSamples.REMOTE);
         tables.table(Schema.REPLICATIONS).put("shop", ReplicationSamples.GROUP);

@@ -4,6 +4,7 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.DiskIdentity;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,7 +17,7 @@ public record BackupDetails(
         BackupOwner owner,
         List<AppliedSchedule> schedules,
         Optional<DiskIdentity> identity,
-        boolean deleteProtection) {
+        Map<String, String> settings) {
     static final BackupDetails NONE =
-            new BackupDetails(BackupOwner.OPERATOR, List.of(), Optional.empty(), false);
+            new BackupDetails(BackupOwner.OPERATOR, List.of(), Optional.empty(), Map.of());
 }

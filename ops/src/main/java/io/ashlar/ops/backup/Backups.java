@@ -10,8 +10,8 @@ import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.DiskIdentity;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.attach.BulkClient;
 import java.net.URI;
 import java.nio.file.Path;
@@ -265,25 +265,24 @@ public final class Backups implements AutoCloseable {
     /**
      * What a backup records of its volume, besides the data.
      *
-     * @param policy empty before release 0.3.0, whose backups also have no schedules
+     * @param settings only compression before release 0.3.0, whose backups also have no schedules
      * @param extentBytes 0 if it is not recorded
      * @param identity empty if the backup does not record its cluster
      * @param usedByHosts whether the volume was published to an NVMe host
      */
     @Internal
-    public record VolumeSettings(
+    public record Original(
             int blockBytes,
             Map<String, String> labels,
-            Optional<VolumePolicy> policy,
+            VolumeSettings settings,
             long extentBytes,
             List<AppliedSchedule> schedules,
             Optional<DiskIdentity> identity,
-            boolean usedByHosts,
-            boolean deleteProtection) {}
+            boolean usedByHosts) {}
 
     /** Reads those settings with one request. */
     @Internal
-    public VolumeSettings settings(Backup backup) {
+    public Original settings(Backup backup) {
         return current(backup).settings();
     }
 

@@ -11,7 +11,10 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -100,7 +103,7 @@ record Root(Backup backup, Extension extension) {
         return owner.word().equals(extension.owner);
     }
 
-    Backups.VolumeSettings settings() {
+    Backups.Original settings() {
         Optional<SavedVolume> saved = Optional.ofNullable(extension.volume);
         Optional<DiskIdentity> own =
                 Optional.of(backup.cluster())
@@ -108,17 +111,17 @@ record Root(Backup backup, Extension extension) {
                         .map(id ->
                                 new DiskIdentity(
                                         ClusterId.parse(id), new VolumeId(backup.volumeId())));
-        return new Backups.VolumeSettings(
+        return new Backups.Original(
                 extension.blockBytes,
                 extension.labels,
-                saved.map(SavedVolume::policy),
+                VolumeSettings.parse(saved.map(SavedVolume::settings).orElse(Map.of()))
+                        .with(VolumeSetting.COMPRESSION, VolumeCompression.of(extension.labels)),
                 saved.map(SavedVolume::extentBytes).orElse(0L),
                 saved.map(SavedVolume::schedules).orElse(List.of()).stream()
                         .map(SavedVolume.Schedule::toModel)
                         .toList(),
                 saved.flatMap(SavedVolume::adopted).or(() -> own),
-                saved.filter(SavedVolume::usedByHosts).isPresent(),
-                saved.filter(SavedVolume::deleteProtection).isPresent());
+                saved.filter(SavedVolume::usedByHosts).isPresent());
     }
 
     long sequence() {

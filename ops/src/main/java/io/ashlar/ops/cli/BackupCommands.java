@@ -8,6 +8,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.backup.BackupChecks;
 import io.ashlar.ops.action.backup.BackupCreation;
@@ -15,7 +16,6 @@ import io.ashlar.ops.action.backup.BackupRestore;
 import io.ashlar.ops.action.backup.ClaimBackups;
 import io.ashlar.ops.action.backup.RestoreOptions;
 import io.ashlar.ops.action.rewrite.RewriteRequest;
-import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.BackupOwner;
@@ -46,6 +46,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -255,14 +256,7 @@ final class BackupCommands {
                             description =
                                     "The logical block size that NVMe hosts see, 512 or 4096 (default: that of the backed-up volume).")
                     Optional<Integer> blockSize,
-            @Option(
-                            names = "--mirrors",
-                            paramLabel = "N",
-                            description =
-                                    "The number of mirrors of a new volume (default: that of the backed-up volume, or 3 if the backup does not record it).")
-                    Optional<Integer> mirrors,
-            @Mixin MirrorRuleOptions rules,
-            @Mixin CompressionOption compression,
+            @Mixin SettingOptions settings,
             @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
@@ -273,15 +267,13 @@ final class BackupCommands {
         if (toFile.isPresent() && (to.isPresent() || masterKey.isPresent())) {
             throw usage("restore", "--to-file cannot be combined with --to or --master-key");
         }
-        PolicyChange change = rules.with(mirrors);
-        VolumePolicy _ = change.applyTo(PolicyChange.DEFAULT); // refuses invalid options early
+        VolumePolicy _ =
+                settings.given()
+                        .applyTo(VolumeSettings.DEFAULT_POLICY); // refuses invalid options early
         Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
         RestoreOptions options =
                 new RestoreOptions(
-                        RestoreOptions.Caller.OPERATOR,
-                        saved -> change.applyToInherited(saved).withKey(key),
-                        blockSize,
-                        compression.labels());
+                        RestoreOptions.Caller.OPERATOR, settings.given(), key, blockSize, Map.of());
         Optional<SnapshotName> name = SnapshotName.of(target);
         run(
                 store,

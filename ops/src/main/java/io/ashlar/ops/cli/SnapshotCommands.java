@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.SpaceQueries;
@@ -324,27 +323,14 @@ final class SnapshotCommands {
                                     "The clone's size, at least that of the snapshot (default: the "
                                             + "snapshot's size).")
                     Optional<ByteSize> size,
-            @Option(
-                            names = "--mirrors",
-                            paramLabel = "N",
-                            description =
-                                    "The number of copies, each on a different server (default: as many"
-                                            + " as the parent volume has).")
-                    Optional<Integer> mirrors,
-            @Mixin MirrorRuleOptions rules,
-            @Mixin CompressionOption compression) {
+            @Mixin SettingOptions settings) {
         VolumeRow parent = session.volume(of.volume()).volume();
-        VolumePolicy policy = parent.policy();
+
         List<String> omissions = CopyWarnings.ofClone(session, parent, name);
         VolumeView clone =
-                new VolumeCreation(session, compression.labels())
+                new VolumeCreation(session, settings.given(), Map.of())
                         .createClone(
-                                of,
-                                name,
-                                size.map(ByteSize::bytes).orElse(0L),
-                                rules.of(
-                                        PolicyOptions.mirrors(
-                                                mirrors.orElse(policy.mirrors()), policy)));
+                                of, name, size.map(ByteSize::bytes).orElse(0L), parent.policy());
         session.print(VolumeReport.of(clone));
         new Warnings(session, err).succeededWith(omissions);
     }

@@ -9,7 +9,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DeleteVolume;
-import io.ashlar.metadata.api.Command.ProtectVolume;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ReadVolume;
@@ -23,6 +22,8 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
@@ -33,7 +34,6 @@ import io.ashlar.ops.action.volume.ClientReconnect;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DeletedSnapshots;
 import io.ashlar.ops.action.volume.KeyRewrap;
-import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.action.volume.VolumeClone;
 import io.ashlar.ops.action.volume.VolumeCreation;
@@ -44,9 +44,9 @@ import io.ashlar.ops.action.volume.VolumeHandover;
 import io.ashlar.ops.action.volume.VolumeLabels;
 import io.ashlar.ops.action.volume.VolumeLookup;
 import io.ashlar.ops.action.volume.VolumeOverride;
-import io.ashlar.ops.action.volume.VolumePolicyChange;
 import io.ashlar.ops.action.volume.VolumePublication;
 import io.ashlar.ops.action.volume.VolumeRename;
+import io.ashlar.ops.action.volume.VolumeSettingsChange;
 import io.ashlar.ops.cli.image.ImageTransfer;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.OutputFormat;
@@ -58,7 +58,6 @@ import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.explain.Conditions;
-import io.ashlar.ops.report.DeletionStateReport;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.EtagReport;
@@ -74,6 +73,7 @@ import io.ashlar.ops.report.RenameReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumeReport;
+import io.ashlar.ops.report.VolumeSettingsReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -116,8 +116,7 @@ final class VolumeCommands {
                             description =
                                     "The volume's size, for example 2GiB. It must be a multiple of the block size.")
                     ByteSize size,
-            @Mixin PolicyOptions policy,
-            @Mixin CompressionOption compression,
+            @Mixin SettingOptions settings,
             @Option(
                             names = "--extent-size",
                             defaultValue = "0",
@@ -141,9 +140,9 @@ final class VolumeCommands {
                                             + "volume's key.")
                     Optional<Path> masterKey) {
         Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
-        VolumePolicy wanted = policy.of(PolicyChange.DEFAULT).withKey(key);
+        VolumePolicy wanted = settings.given().applyTo(VolumeSettings.DEFAULT_POLICY).withKey(key);
         VolumeView created =
-                new VolumeCreation(session, compression.labels())
+                new VolumeCreation(session, settings.given(), Map.of())
                         .create(name, size.bytes(), extentSize.bytes(), wanted, blockBytes);
         if (!created.volume().policy().equals(wanted)) {
             throw new StorageException(
@@ -167,10 +166,9 @@ final class VolumeCommands {
                             paramLabel = "SIZE",
                             description = "The clone's size, if it is to be larger.")
                     ByteSize size,
-            @Mixin PolicyOptions policy,
-            @Mixin CompressionOption compression) {
+            @Mixin SettingOptions settings) {
         VolumeRow parent = session.volume(source).volume();
-        VolumePolicy wanted = policy.of(parent.policy());
+        VolumePolicy wanted = settings.given().applyTo(parent.policy());
         List<String> omissions = CopyWarnings.ofClone(session, parent, name);
         VolumeView clone =
                 session.withClient(metadata ->
@@ -180,7 +178,8 @@ final class VolumeCommands {
                                         snapshot ->
                                                 new VolumeCreation(
                                                                 MetadataRequests.over(metadata),
-                                                                compression.labels())
+                                                                settings.given(),
+                                                                Map.of())
                                                         .createClone(
                                                                 snapshot,
                                                                 name,
@@ -343,10 +342,14 @@ final class VolumeCommands {
                                             view),
                                     metadata,
                                     view.volume().id());
-                    return new DeletionStateReport(
+                    return new VolumeSettingsReport(
                             withSpace,
-                            VolumeDeletion.isProtected(
-                                    MetadataRequests.over(metadata), view.volume().id()),
+                            VolumeSettings.DEFAULTS
+                                    .in(VolumeSetting.Storage.TABLE)
+                                    .with(
+                                            VolumeSettings.parse(
+                                                    MetadataRequests.over(metadata)
+                                                            .storedSettings(view.volume().id()))),
                             view.volume().recoverable());
                 }));
     }
@@ -397,35 +400,23 @@ final class VolumeCommands {
     @Command(
             name = "set",
             description = {
-                "Changes a volume's number of mirrors, placement rules, compression or I/O limits without "
-                        + "disrupting its clients.",
+                "Changes a volume's settings without disrupting its clients. If one is refused, none is changed.",
                 "Settings that are not given stay unchanged. Mirrors are added, moved or "
                         + "removed in the background."
             })
     void set(
             @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
-            @Mixin PolicyOptions policy,
-            @Mixin CompressionOption compression) {
+            @Mixin SettingOptions settings) {
         session.print(
-                session.withClient(metadata -> {
-                    MetadataClient client = condition.on(metadata, name);
-                    if (compression.setting.isPresent()) {
-                        // An invalid policy must fail before the first change.
-                        VolumePolicy _ =
-                                policy.of(
-                                        MetadataRequests.over(metadata)
-                                                .volume(name)
-                                                .volume()
-                                                .policy());
-                        new VolumeLabels(client).compress(name, compression.setting.get());
-                        client = metadata;
-                    }
-                    return afterPlacement(
-                            metadata,
-                            new VolumePolicyChange(MetadataRequests.over(client), name)
-                                    .run(policy::of));
-                }));
+                session.withClient(metadata ->
+                        afterPlacement(
+                                metadata,
+                                new VolumeSettingsChange(
+                                                MetadataRequests.over(metadata),
+                                                MetadataRequests.over(condition.on(metadata, name)),
+                                                name)
+                                        .run(settings.given()))));
     }
 
     private VolumeReport afterPlacement(MetadataClient metadata, VolumeView changed) {
@@ -865,13 +856,18 @@ final class VolumeCommands {
             description =
                     "Turns on delete protection: every deletion of the volume is refused, even with --force.")
     void protect(@Parameters(paramLabel = "NAME") String name) {
-        session.submit(new ProtectVolume(name, true), Answer.Done.class);
+        setProtection(name, true);
         session.print(new DoneReport("protected", name));
     }
 
     @Command(name = "unprotect", description = "Turns off a volume's delete protection.")
     void unprotect(@Parameters(paramLabel = "NAME") String name) {
-        session.submit(new ProtectVolume(name, false), Answer.Done.class);
+        setProtection(name, false);
         session.print(new DoneReport("unprotected", name));
+    }
+
+    private void setProtection(String name, boolean enabled) {
+        new VolumeSettingsChange(session, name)
+                .run(VolumeSettings.NONE.with(VolumeSetting.DELETE_PROTECTION, enabled));
     }
 }

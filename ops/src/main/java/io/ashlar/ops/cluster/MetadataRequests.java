@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.Collection;
@@ -67,6 +68,15 @@ public interface MetadataRequests {
         Query query = new Query.ListAppliedSchedules(volume);
         return Rejections.ifSupported(() -> ask(query, Answer.AppliedSchedules.class).schedules())
                 .orElse(List.of());
+    }
+
+    /** Reads the settings that are not in a volume's row, and differ from their defaults. */
+    default Map<String, String> storedSettings(VolumeId volume) {
+        Query query = new Query.ShowContents(List.of(volume));
+        return Rejections.ifSupported(() -> ask(query, Answer.Contents.class).volumes())
+                .flatMap(rows -> rows.stream().findAny())
+                .map(VolumeContent::settings)
+                .orElse(Map.of());
     }
 
     /** Reads the names of a few volumes, and omits those that no longer exist. */

@@ -3,6 +3,8 @@ package io.ashlar.ops.replication;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Utf8;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
@@ -97,16 +99,16 @@ public final class FailoverWarnings {
         if (!own.identity().equals(source.identity())) {
             lacking.add("another NVMe UUID");
         }
-        if (own.mirrors() < source.mirrors()) {
-            lacking.add("--mirrors " + source.mirrors());
-        }
-        for (PolicySetting setting : PolicySetting.values()) {
-            if (!setting.isDefault(source) && !setting.of(own).equals(setting.of(source))) {
-                lacking.add(setting.of(source));
-            }
-        }
-        if (source.deleteProtection() && !own.deleteProtection()) {
-            lacking.add("delete protection");
+        VolumeSettings here = VolumeSettings.parse(own.settings());
+        VolumeSettings there = VolumeSettings.parse(source.settings());
+        VolumeSettings different =
+                there.differingFrom(here)
+                        .only(setting ->
+                                setting == VolumeSetting.MIRRORS
+                                        ? (int) here.get(setting) < (int) there.get(setting)
+                                        : there.isSet(setting));
+        if (!different.isEmpty()) {
+            lacking.add(different.toOptions());
         }
         if (source.backedUp() && !own.backedUp()) {
             lacking.add("a backup schedule");

@@ -8,9 +8,11 @@ import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.RemoteRow;
@@ -38,7 +40,7 @@ final class ReplicaCreation {
      * Marks a volume with the id of the group for which it was created, so that an interrupted
      * creation can continue.
      */
-    static final String CREATED_FOR = "ashlar.io/replica-of";
+    static final String CREATED_FOR = SystemLabel.REPLICA_OF.key();
 
     private final MetadataRequests metadata;
     private final RemoteRow row;
@@ -188,9 +190,9 @@ final class ReplicaCreation {
                                                     .filter(_ -> volume.encrypted())));
             new VolumeCreation(
                             metadata,
-                            VolumeCompression.addTo(
-                                    Map.of(CREATED_FOR, id.toString()),
-                                    Optional.of(volume.compression())))
+                            VolumeSettings.NONE.with(
+                                    VolumeSetting.COMPRESSION, volume.compression()),
+                            Map.of(CREATED_FOR, id.toString()))
                     .create(
                             volume.name(),
                             volume.size(),

@@ -4,6 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.SystemLabel;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.action.volume.VolumeCreation;
@@ -21,7 +23,7 @@ public final class ReplicaDrill {
     /**
      * Has the request's id and the point, so that a repetition completes the same set of clones.
      */
-    private static final String LABEL = "ashlar.io/replication-test";
+    private static final String LABEL = SystemLabel.REPLICATION_TEST.key();
 
     /** The clones of a point. */
     public record DrillClones(String point, List<String> clones) implements Report {
@@ -72,7 +74,10 @@ public final class ReplicaDrill {
         try {
             for (ReplicationView.Member member : members) {
                 if (pointOf(metadata, member.name() + suffix, request).isEmpty()) {
-                    new VolumeCreation(metadata, Map.of(LABEL, request + "/" + point))
+                    new VolumeCreation(
+                                    metadata,
+                                    VolumeSettings.NONE,
+                                    Map.of(LABEL, request + "/" + point))
                             .createClone(
                                     new SnapshotName(member.name(), point),
                                     member.name() + suffix,

@@ -10,8 +10,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.IdentityRow;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.CommonPoint;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PointMarks;
@@ -124,9 +125,9 @@ final class SettingsCopy {
                             wanted,
                             previous.orElse(wanted));
             copyIdentity(i, member.own, wanted.identity());
-            copyPolicy(member, previous.isEmpty());
+            copySettings(member, previous.isEmpty());
             copyLabels(member);
-            copyProtection(member);
+
             members.add(member);
         }
         copySchedules(known, source, members);
@@ -173,30 +174,35 @@ final class SettingsCopy {
         return row.id().toString().equals(volume(id).labels().get(ReplicaCreation.CREATED_FOR));
     }
 
-    /**
-     * A default is replaced only the first time, because an operator may return to it to end an
-     * outage. On a former primary, it was chosen too.
-     */
-    private void copyPolicy(Member member, boolean first) {
-        for (PolicySetting setting : PolicySetting.values()) {
-            boolean unset = setting.isDefault(member.own) && (first || setting.needsHardware());
-            if (!setting.matches(member.own, member.source)
-                    && (setting.matches(member.own, member.previous)
-                            || (unset && isCreatedAsReplica(member.id)))) {
-                VolumePolicy policy = volume(member.id).policy();
-                attempt(() ->
-                        new Command.ConfigureVolume(
-                                member.id, policy, setting.copy(member.source, policy)));
-            }
-        }
+    /** Copies each value separately, because this cluster may refuse some. */
+    private void copySettings(Member member, boolean first) {
+        VolumeSettings own = VolumeSettings.parse(member.own.settings());
+        int mirrors = (int) own.get(VolumeSetting.MIRRORS);
+        VolumeSettings previous =
+                VolumeSettings.parse(member.previous.settings()).withMirrors(mirrors);
+        VolumeSettings.parse(member.source.settings())
+                .withMirrors(mirrors)
+                .only(VolumeSetting::isReplicated)
+                .differingFrom(own)
+                .only(setting ->
+                        own.get(setting).equals(previous.get(setting))
+                                || (!own.isSet(setting) && replacesDefault(member, setting, first)))
+                .toText()
+                .forEach((key, value) ->
+                        attempt(() ->
+                                new Command.ChangeSettings(member.own.name(), Map.of(key, value))));
     }
 
-    private void copyProtection(Member member) {
-        boolean wanted = member.source.deleteProtection();
-        if (member.own.deleteProtection() != wanted
-                && (wanted || member.previous.deleteProtection())) {
-            attempt(() -> new Command.ProtectVolume(member.own.name(), wanted));
-        }
+    /**
+     * A default of the policy is replaced only the first time, or once there are suitable devices,
+     * because an operator may return to it to end an outage. On a former primary, it was chosen
+     * too.
+     */
+    private boolean replacesDefault(Member member, VolumeSetting setting, boolean first) {
+        boolean needsDevices =
+                setting == VolumeSetting.DEVICE_CLASS || setting == VolumeSetting.STRICT_ZONES;
+        return setting.storage() != VolumeSetting.Storage.POLICY
+                || ((first || needsDevices) && isCreatedAsReplica(member.id));
     }
 
     private void copyLabels(Member member) {

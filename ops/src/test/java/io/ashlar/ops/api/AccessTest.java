@@ -52,6 +52,7 @@ class AccessTest {
             getSpace pvPVA
             getVolumeSpace pvPVA
             explainVolume vVA
+            describeVolumeSettings pvPVA
             changePolicy PVA {}
             changeLabels PVA {}
             growVolume PVA {'size':512}

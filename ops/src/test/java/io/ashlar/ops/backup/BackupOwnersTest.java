@@ -50,8 +50,8 @@ class BackupOwnersTest {
         String stored =
                 """
                 {"sequence":1,"timeline":0,"full":true,"savedBytes":0,"blockBytes":512,"owner":"tenant",\
-                "volume":{"extentBytes":1048576,"mirrors":4,"minInSync":3,"minCopies":2,"deviceClass":"hdd",\
-                "strictZones":true,"iops":100,"bytesPerSecond":0,"burstSeconds":5,"identity":"","usedByHosts":true,"deleteProtection":true,"schedules":[{"everySeconds":60,\
+                "volume":{"extentBytes":1048576,"settings":{"deleteProtection":"true","mirrors":"4"},\
+                "identity":"","usedByHosts":true,"schedules":[{"everySeconds":60,\
                 "atSeconds":7,"keepSnapshots":0,"store":"/s","keyFile":"/k","keepBackups":{"last":1,"hourly":2,\
                 "daily":3,"weekly":4,"monthly":5},"drillSeconds":90,"derived":false,"shared":true,"restricted":true}]}}\
                 """;

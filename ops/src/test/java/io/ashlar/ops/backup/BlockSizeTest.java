@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
@@ -106,7 +107,8 @@ class BlockSizeTest {
                                 overwrite,
                                 new RestoreOptions(
                                         RestoreOptions.Caller.OPERATOR,
-                                        _ -> POLICY,
+                                        VolumeSettings.of(POLICY),
+                                        Optional.empty(),
                                         blockSize,
                                         Map.of())));
     }

@@ -11,6 +11,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.backup.BackupRestore;
 import io.ashlar.ops.action.backup.RestoreOptions;
@@ -109,7 +110,8 @@ class RenamedVolumesTest {
                                         unguarded,
                                         RestoreOptions.of(
                                                 RestoreOptions.Caller.OPERATOR,
-                                                _ -> new VolumePolicy(1, 1))));
+                                                VolumeSettings.of(new VolumePolicy(1, 1)),
+                                                Optional.empty())));
 
         assertEquals(ErrorCode.CONFLICT, failure.code(), failure::getMessage);
     }

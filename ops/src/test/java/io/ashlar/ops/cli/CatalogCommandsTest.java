@@ -22,12 +22,12 @@ class CatalogCommandsTest {
     private static final String SUBMITTING =
             """
             volume clone: PlanSnapshots CloneSnapshot DeleteSnapshot
-            volume create: CreateVolume DeleteVolume
+            volume create: CreateVolume CreateWithSettings DeleteVolume
             volume delete: DeleteVolume DeletePermanently
             volume undelete: UndeleteVolume
             volume purge: PurgeVolume
-            volume protect: ProtectVolume
-            volume unprotect: ProtectVolume
+            volume protect: ChangeSettings
+            volume unprotect: ChangeSettings
             volume flatten: FlattenVolume
             volume grow: GrowVolume
             volume import: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
@@ -37,9 +37,9 @@ class CatalogCommandsTest {
             volume publish: PublishVolume PublishToHost PublishOnly
             volume rekey: ConfigureVolume
             volume rename: RenameVolume
-            volume set: ConfigureVolume
+            volume set: ConfigureVolume SetLabels ChangeSettings
             volume unpublish: UnpublishVolume
-            snapshot clone: CloneSnapshot DeleteVolume
+            snapshot clone: CloneSnapshot CloneWithSettings DeleteVolume
             snapshot create: PlanSnapshots DeleteSnapshot
             snapshot delete: DeleteSnapshot
             snapshot label: LabelSnapshot
@@ -47,7 +47,7 @@ class CatalogCommandsTest {
             snapshot schedule: SetSchedule
             snapshot unschedule: RemoveSchedule
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
-            backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ProtectVolume DeletePermanently
+            backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ChangeSettings DeletePermanently
             backup drill: RequestDrill
             backup run: RequestJob
             backup schedule: SetJob SetDrilledJob ProtectJob

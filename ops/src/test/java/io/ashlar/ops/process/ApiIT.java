@@ -6,7 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.ops.api.ApiClient;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -114,16 +118,29 @@ class ApiIT {
             Files.writeString(scratch.resolve("token"), token);
             generator.succeed(LIMIT);
 
-            String printed =
-                    Program.run(
-                            LIMIT,
-                            "/usr/bin/python3",
-                            "src/test/python/api_tutorial.py",
-                            url(api),
-                            scratch.toString(),
-                            "target/clusters/ApiIT");
-
-            assertTrue(printed.contains("all steps passed"), printed);
+            try (Program tutorial =
+                    Program.start(
+                            List.of(
+                                    "/usr/bin/python3",
+                                    "src/test/python/api_tutorial.py",
+                                    url(api),
+                                    scratch.toString(),
+                                    "target/clusters/ApiIT"))) {
+                Await.until(
+                        "the tutorial has a partial volume",
+                        LIMIT,
+                        tutorial::output,
+                        log -> log.contains("waiting for the label") || !tutorial.running());
+                assertTrue(tutorial.running(), tutorial::output);
+                MetadataRequests metadata = MetadataRequests.over(CLUSTER.metadata());
+                String job = metadata.volume("partial").volume().labels().getOrDefault("job", "");
+                metadata.submit(
+                        new Command.SetLabels(
+                                "partial", Map.of(Labels.RESTORING, job), Set.of("job")),
+                        Answer.Volume.class);
+                tutorial.succeed(LIMIT);
+                assertTrue(tutorial.output().contains("all steps passed"), tutorial::output);
+            }
             assertFalse(
                     api.output().contains(token) || api.output().contains("ERROR"), api::output);
         }

@@ -18,9 +18,10 @@ import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.RoleChange;
-import io.ashlar.metadata.model.replication.settings.MemberSettings;
 import io.ashlar.ops.action.volume.DiskIdentities;
 import io.ashlar.ops.report.Warning;
 import java.time.Duration;
@@ -80,7 +81,7 @@ class SettingsCopyTest {
                 new VolumePolicy(1, 1, new VolumeLimits(500, 0, Duration.ZERO))
                         .withStrictZones(true));
         label(primary, Map.of("app", "shop", "tier", "gold", VolumeCompression.LABEL, "zstd"));
-        primary.accept(new Command.ProtectVolume("data", true));
+        primary.accept(new Command.ChangeSettings("data", Map.of("deleteProtection", "true")));
         primary.accept(new Command.SetSchedule(List.of("log", "data"), HOURLY, 0, 5));
         assertFollows();
         assertEquals(
@@ -91,7 +92,7 @@ class SettingsCopyTest {
 
         configure(new VolumePolicy(1, 1));
         label(primary, Map.of("tier", "silver", VolumeCompression.LABEL, "off"), "app");
-        primary.accept(new Command.ProtectVolume("data", false));
+        primary.accept(new Command.ChangeSettings("data", Map.of("deleteProtection", "false")));
         primary.accept(new Command.SetSchedule(List.of("log", "data"), HOURLY, 0, 9));
         assertFollows();
 
@@ -103,14 +104,9 @@ class SettingsCopyTest {
 
     @Test
     void theMinimumOfCopiesFollowsAsFarAsTheMirrorsAllow() {
-        VolumeRow row =
-                primary.volume("data").volume().withPolicy(new VolumePolicy(3, 1).withMinCopies(3));
-        MemberSettings source =
-                MemberSettings.of(
-                        row, IdentityRule.of(primary.catalog.tables(), row.id()), false, false);
-
-        assertEquals(3, PolicySetting.MIN_COPIES.copy(source, new VolumePolicy(4, 1)).minCopies());
-        assertEquals(2, PolicySetting.MIN_COPIES.copy(source, new VolumePolicy(2, 1)).minCopies());
+        VolumeSettings source = VolumeSettings.of(new VolumePolicy(3, 1).withMinCopies(3));
+        assertEquals(3, source.withMirrors(4).get(VolumeSetting.MIN_COPIES));
+        assertEquals(2, source.withMirrors(2).get(VolumeSetting.MIN_COPIES));
     }
 
     @Test
@@ -119,7 +115,7 @@ class SettingsCopyTest {
         setClass(primary, fast);
         configure(new VolumePolicy(1, 1).withDeviceClass(Optional.of(fast)));
         cycle(replica, primary);
-        assertNames("--class fast", warnings().getFirst());
+        assertNames("--device-class fast", warnings().getFirst());
 
         setClass(replica, fast);
         assertFollows();
@@ -206,7 +202,7 @@ class SettingsCopyTest {
 
         cycle(replica, primary);
 
-        assertNames("500 IOPS", warnings().getFirst());
+        assertNames("--iops 500", warnings().getFirst());
     }
 
     @Test

@@ -34,18 +34,6 @@ final class DeletionChanges {
         return DONE;
     }
 
-    static ApplyResult protect(Tables tables, Event.VolumeProtected e) {
-        if (tables.volumes().get(e.volume()).filter(VolumeRow::live).isEmpty()) {
-            return new Stale("volume " + e.volume() + " was deleted meanwhile");
-        }
-        if (e.enabled()) {
-            tables.table(Schema.PROTECTED_VOLUMES).put(e.volume(), e.volume());
-        } else {
-            tables.table(Schema.PROTECTED_VOLUMES).remove(e.volume());
-        }
-        return DONE;
-    }
-
     static ApplyResult deleted(Tables tables, Event.VolumeDeleted e) {
         return ifUnchanged(
                 tables, e, volume -> deletePermanently(tables, volume, e.keepSnapshots()));

@@ -49,7 +49,8 @@ public final class EventApplier {
             case Event.VolumeSoftDeleted e -> DeletionChanges.softDeleted(tables, e);
             case Event.VolumeUndeleted e -> DeletionChanges.undeleted(tables, e);
             case Event.VolumePurged e -> DeletionChanges.purged(tables, e);
-            case Event.VolumeProtected e -> DeletionChanges.protect(tables, e);
+            case Event.VolumeSettingsChanged e -> SettingsChanges.changed(tables, e);
+            case Event.CreatedWithSettings e -> SettingsChanges.created(tables, e);
             case Event.DeletionConfigured e -> DeletionChanges.configured(tables, e);
             case Event.SnapshotsPlanned e -> SnapshotChanges.planned(tables, e);
             case Event.SnapshotTaken e -> SnapshotChanges.taken(tables, e);

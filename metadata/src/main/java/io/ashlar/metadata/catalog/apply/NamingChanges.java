@@ -3,10 +3,10 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
-import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
+import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.VolumeCompression;
@@ -60,7 +60,7 @@ final class NamingChanges {
                 .filter(v -> v.live() && v.labels().equals(e.expected()))
                 .map(v -> {
                     if (VolumeCompression.of(e.expected()) != VolumeCompression.of(e.next())) {
-                        CompressionRule.changed(tables);
+                        SettingsRule.changed(tables);
                     }
                     return put(tables, v.withLabels(e.next()));
                 })

@@ -43,6 +43,8 @@ public final class Renumbering {
             case Event.Delegated e -> e.with(fit(e.change()));
             case Event.Conditional e -> new Event.Conditional(e.expected(), fit(e.change()));
             case Event.VolumeCreated e -> created(e);
+            case Event.CreatedWithSettings e ->
+                    new Event.CreatedWithSettings(created(e.creation()), e.settings());
             case Event.VolumeGrown e -> grown(e);
             case Event.MirrorsPlanned e -> planned(e);
             case Event.MovesStarted e ->
@@ -73,7 +75,7 @@ public final class Renumbering {
         };
     }
 
-    private Event created(Event.VolumeCreated e) {
+    private Event.VolumeCreated created(Event.VolumeCreated e) {
         return new Event.VolumeCreated(
                 e.request(),
                 now,

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -144,6 +145,7 @@ final class VolumeChanges {
             IdleChanges.forget(tables, id);
         }
         IdentityChanges.remove(tables, volume.id());
+        SettingsChanges.put(tables, volume.id(), Map.of());
         tables.rewriteChanges().remove(volume.id());
         tables.volumes().remove(volume.id());
     }

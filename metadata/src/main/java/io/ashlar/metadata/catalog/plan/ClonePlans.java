@@ -6,16 +6,17 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
-import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,8 @@ final class ClonePlans {
 
     private ClonePlans() {}
 
-    static Decision clone(TablesView tables, LeaderView leader, Command.CloneSnapshot c) {
+    static Decision clone(
+            TablesView tables, LeaderView leader, Command.CloneSnapshot c, VolumeSettings given) {
         Optional<Decision> repeated = VolumePlans.repeated(tables, c.request(), c.name());
         if (repeated.isPresent()) {
             return repeated.get();
@@ -65,24 +67,29 @@ final class ClonePlans {
                             .formatted(c.volume(), c.snapshot(), MAX_GENERATIONS));
         }
         Origin origin = new Origin(parent.id(), snapshot.id(), generation);
-        Map<String, String> labels = new TreeMap<>(c.labels());
-        if (CompressionRule.compresses(parent)) {
-            labels.putIfAbsent(VolumeCompression.LABEL, VolumeCompression.ZSTD.toString());
-        }
-        return VolumePlans.create(
-                tables,
-                leader,
-                new Command.CreateVolume(
-                        c.request(),
-                        c.name(),
-                        size,
-                        parent.extentBytes(),
-                        // Inherited blocks are encrypted with the parent's key, and are copied
-                        // without re-encryption.
-                        c.policy().withKey(parent.policy().key()),
-                        parent.blockBytes(),
-                        labels),
-                Optional.of(origin));
+        VolumeSettings settings =
+                SettingsRule.of(tables, parent)
+                        .only(VolumeSetting::isInheritedByCopies)
+                        .with(given);
+        Map<String, String> labels = new TreeMap<>(settings.only(settings::isSet).toLabels());
+        labels.putAll(c.labels());
+        Decision creation =
+                VolumePlans.create(
+                        tables,
+                        leader,
+                        new Command.CreateVolume(
+                                c.request(),
+                                c.name(),
+                                size,
+                                parent.extentBytes(),
+                                // Inherited blocks are encrypted with the parent's key, and are
+                                // copied
+                                // without re-encryption.
+                                c.policy().withKey(parent.policy().key()),
+                                parent.blockBytes(),
+                                labels),
+                        Optional.of(origin));
+        return SettingsPlans.addTo(creation, tables, leader, settings);
     }
 
     static Decision copied(TablesView tables, Command.OriginCopied c) {

@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.StorageQuota;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +92,8 @@ public final class CommandPlanner {
             case Command.RecordBackup c -> JobPlans.record(tables, c);
             case Command.RegisterRunner c -> JobPlans.register(tables, c);
             case Command.RemoveRunner c -> JobPlans.remove(tables, c);
-            case Command.CloneSnapshot c -> ClonePlans.clone(tables, leader, c);
+            case Command.CloneSnapshot c ->
+                    ClonePlans.clone(tables, leader, c, VolumeSettings.NONE);
             case Command.OriginCopied c -> ClonePlans.copied(tables, c);
             case Command.FlattenVolume c -> ClonePlans.flatten(tables, leader, c);
             case Command.RecordTrimmed c -> ClonePlans.trimmed(tables, c);
@@ -107,7 +109,16 @@ public final class CommandPlanner {
                     new Proposed(DeletionPlans.permanent(tables, leader, c.deletion()));
             case Command.UndeleteVolume c -> DeletionPlans.undelete(tables, leader, c);
             case Command.PurgeVolume c -> DeletionPlans.purge(tables, c);
-            case Command.ProtectVolume c -> DeletionPlans.protect(tables, c);
+            case Command.ChangeSettings c -> SettingsPlans.change(tables, leader, c);
+            case Command.CreateWithSettings c ->
+                    SettingsPlans.addTo(
+                            VolumePlans.create(tables, leader, c.creation()),
+                            tables,
+                            leader,
+                            SettingsPlans.parse(c.settings()));
+            case Command.CloneWithSettings c ->
+                    ClonePlans.clone(
+                            tables, leader, c.creation(), SettingsPlans.parse(c.settings()));
             case Command.ConfigureDeletion c -> DeletionPlans.configure(tables, leader, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
             case Command.AdvertiseNvme c -> ServerPlans.advertiseNvme(tables, c);

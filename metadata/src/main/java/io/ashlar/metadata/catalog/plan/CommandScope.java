@@ -87,8 +87,10 @@ record CommandScope(Role role, List<String> names, String text) {
                         "a volume was undeleted");
             }
             case Command.PurgeVolume c -> volume(tables, c.volume(), "%s was purged");
-            case Command.ProtectVolume c ->
-                    volumes(List.of(c.name()), "the delete protection of %s was changed");
+            case Command.ChangeSettings c ->
+                    volumes(List.of(c.volume()), "the settings of %s were changed");
+            case Command.CreateWithSettings c -> of(tables, c.creation());
+            case Command.CloneWithSettings c -> of(tables, c.creation());
             case Command.PublishVolume c -> export(c.volume(), "was published to " + c.node());
             case Command.PublishToHost c ->
                     export(

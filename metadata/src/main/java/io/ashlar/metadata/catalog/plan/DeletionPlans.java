@@ -193,11 +193,4 @@ final class DeletionPlans {
                                 "no deleted volume with id %s is kept: see 'ashlar volume list --deleted'"
                                         .formatted(id)));
     }
-
-    static Decision protect(TablesView tables, Command.ProtectVolume c) {
-        VolumeId id = Views.named(tables, c.name()).id();
-        return DeletionRule.isProtected(tables, id) == c.enabled()
-                ? new Answered(new Answer.Done())
-                : new Proposed(new Event.VolumeProtected(id, c.enabled()));
-    }
 }

@@ -17,17 +17,15 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Labels;
-import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
+import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.TablesView;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -177,9 +175,9 @@ final class NamingPlans {
 
     /** Checks the labels that a user sets. */
     static void checkLabels(Map<String, String> labels) {
-        for (String reserved : List.of(RewriteRow.LABEL, ReplicationRow.LABEL)) {
-            if (labels.containsKey(reserved)) {
-                throw new Refusal(ErrorCode.INVALID, "the label '" + reserved + "' is reserved");
+        for (SystemLabel label : SystemLabel.among(labels.keySet())) {
+            if (label.isSetByEvents()) {
+                throw new Refusal(ErrorCode.INVALID, String.valueOf(label.refusal().getMessage()));
             }
         }
         checkLimits(labels);

@@ -174,6 +174,8 @@ final class SelectorPlans {
             VolumeRow volume = Views.named(tables, c.volume());
             Map<String, String> next = NamingPlans.labelsAfter(volume.labels(), c);
             refuseIfAny(tables, volume, row -> !row.matches(next), "change these labels");
+        } else if (command instanceof Command.ChangeSettings c) {
+            checkKeepsBackups(tables, token, SettingsPlans.labelChange(c));
         } else if (command instanceof Command.SetDrilledJob c) {
             checkKeepsBackups(tables, token, c.job());
         } else if (command instanceof Command.SetJob c) {

@@ -3,10 +3,10 @@ package io.ashlar.metadata.catalog.query;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -55,6 +55,6 @@ public final class ReplicatedSettings {
                 volume,
                 IdentityRule.of(tables, volume.id()),
                 !VolumeSchedules.jobs(tables, List.of(volume.id())).isEmpty(),
-                DeletionRule.isProtected(tables, volume.id()));
+                SettingsRule.of(tables, volume));
     }
 }

@@ -5,10 +5,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
-import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.SpaceAccounts;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
@@ -104,7 +104,7 @@ public final class UsageLists {
                                                 ? parent(tables, volume)
                                                 : "",
                                         volume.known() ? volume.data(true, _ -> false) : -1,
-                                        DeletionRule.isProtected(tables, volume.row().id())))
+                                        SettingsRule.stored(tables, volume.row().id())))
                         .toList());
     }
 

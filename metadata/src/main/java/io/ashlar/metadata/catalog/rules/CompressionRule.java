@@ -1,21 +1,12 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.table.Schema;
-import io.ashlar.metadata.table.Tables;
-import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Tells servers which volumes to compress. They cache the answers until the count of changes
- * differs.
- */
+/** Keeps the setting for compression in its label. */
 public final class CompressionRule {
-    private static final String COUNT = "count";
 
     private CompressionRule() {}
 
@@ -36,26 +27,5 @@ public final class CompressionRule {
             next.remove(VolumeCompression.LABEL, VolumeCompression.OFF.toString());
         }
         return next;
-    }
-
-    /** Records that the setting of an existing volume has changed. */
-    public static void changed(Tables tables) {
-        tables.table(Schema.COMPRESSION_CHANGES).put(COUNT, changes(tables) + 1);
-    }
-
-    private static long changes(TablesView tables) {
-        return tables.table(Schema.COMPRESSION_CHANGES).get(COUNT).orElse(0L);
-    }
-
-    public static Answer answer(TablesView tables, Query.ShowCompression query) {
-        return new Answer.CompressedVolumes(
-                changes(tables),
-                query.volumes().stream()
-                        .filter(id ->
-                                tables.volumes()
-                                        .get(id)
-                                        .filter(CompressionRule::compresses)
-                                        .isPresent())
-                        .toList());
     }
 }

@@ -169,7 +169,8 @@ public final class Conflicts {
                     Event.TokenRevoked _,
                     Event.VolumeConfigured _,
                     Event.VolumeCreated _,
-                    Event.VolumeProtected _,
+                    Event.VolumeSettingsChanged _,
+                    Event.CreatedWithSettings _,
                     Event.VolumePurged _,
                     Event.VolumeTrimmed _,
                     Event.VolumeUndeleted _ ->

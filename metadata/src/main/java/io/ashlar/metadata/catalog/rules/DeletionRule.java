@@ -9,6 +9,8 @@ import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -30,7 +32,8 @@ public final class DeletionRule {
     }
 
     public static boolean isProtected(TablesView tables, VolumeId volume) {
-        return tables.table(Schema.PROTECTED_VOLUMES).get(volume).isPresent();
+        return VolumeSettings.parse(SettingsRule.stored(tables, volume))
+                .isSet(VolumeSetting.DELETE_PROTECTION);
     }
 
     /** Returns the refusal to delete a volume, if it is protected. No option overrides it. */

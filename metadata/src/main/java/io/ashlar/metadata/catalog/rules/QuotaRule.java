@@ -60,7 +60,7 @@ public final class QuotaRule {
     /** Returns why a change would exceed a token's quota, or empty if it would not. */
     public static Optional<String> excess(TablesView tables, TokenRow token, Event change) {
         Quota more =
-                switch (change) {
+                switch (change.unwrapped()) {
                     case Event.VolumeCreated e -> new Quota(e.volume().sizeBytes(), 1);
                     case Event.VolumeGrown e -> new Quota(e.sizeBytes() - e.expectedBytes(), 0);
                     case Event.VolumeUndeleted e ->

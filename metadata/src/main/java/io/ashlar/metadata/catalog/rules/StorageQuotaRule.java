@@ -280,7 +280,11 @@ public final class StorageQuotaRule {
             return Optional.empty();
         }
         StorageQuotaRule rule = new StorageQuotaRule(tables, reports, token, schedule);
-        return switch (change) {
+        Event counted =
+                change instanceof Event.VolumeSettingsChanged settings
+                        ? settings.policy()
+                        : change.unwrapped();
+        return switch (counted) {
             case Event.SnapshotsPlanned e -> rule.withSnapshots(e.snapshots());
             case Event.ScheduleFired e -> rule.withSnapshots(e.snapshots());
             case Event.VolumeCreated e ->

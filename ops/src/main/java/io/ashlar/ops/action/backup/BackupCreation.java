@@ -18,7 +18,6 @@ import io.ashlar.ops.action.snapshot.SnapshotCreation;
 import io.ashlar.ops.action.snapshot.SnapshotDeletion;
 import io.ashlar.ops.action.snapshot.SnapshotHold;
 import io.ashlar.ops.action.volume.DiskIdentities;
-import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.BackupDetails;
 import io.ashlar.ops.backup.BackupOwner;
@@ -223,7 +222,7 @@ public final class BackupCreation {
                 owner,
                 metadata.schedulesOf(volume),
                 new DiskIdentities(metadata).adopted(volume),
-                VolumeDeletion.isProtected(metadata, volume));
+                metadata.storedSettings(volume));
     }
 
     private UUID holdId(SnapshotRow snapshot) {

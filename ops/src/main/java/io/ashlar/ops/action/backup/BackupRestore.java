@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.Heartbeats;
@@ -20,7 +21,6 @@ import io.ashlar.ops.action.rewrite.OverwritePolicy;
 import io.ashlar.ops.action.rewrite.RestoreHolds;
 import io.ashlar.ops.action.rewrite.RewriteRequest;
 import io.ashlar.ops.action.rewrite.VolumeRewrite;
-import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.BackupHold;
@@ -146,10 +146,10 @@ public final class BackupRestore {
         if (existing.isEmpty()) {
             return toNewVolume(name, request, backup.size(), wanted);
         }
-        Backups.VolumeSettings saved = backups.settings(backup);
+        Backups.Original saved = backups.settings(backup);
         int blockBytes = wanted.blockBytes().orElse(saved.blockBytes());
-        VolumePolicy policy = wanted.policy().apply(PolicyChange.DEFAULT);
-        Map<String, String> labels = wanted.labels();
+        VolumePolicy policy = wanted.applyTo(VolumeSettings.DEFAULT_POLICY);
+        Map<String, String> labels = wanted.settings().toLabels();
         VolumeRewrite rewrite = new VolumeRewrite(cluster, existing.get(), warnings);
         Optional<OverwritePolicy> continuation = continuation(existing.get(), rewrite);
         OverwritePolicy options =
@@ -162,8 +162,7 @@ public final class BackupRestore {
                                                 .formatted(name)));
         checkFit(existing.get(), policy.key().isPresent(), blockBytes);
         if ((policy.hasMirrorRules()
-                        && !wanted.policy()
-                                .apply(existing.get().policy())
+                        && !wanted.applyTo(existing.get().policy())
                                 .sameMirrorRules(existing.get().policy()))
                 || (labels.containsKey(VolumeCompression.LABEL)
                         && VolumeCompression.of(labels)
@@ -193,7 +192,7 @@ public final class BackupRestore {
         inheritance(backups.settings(backup), wanted).complete(volume);
     }
 
-    private Inheritance inheritance(Backups.VolumeSettings saved, RestoreOptions wanted) {
+    private Inheritance inheritance(Backups.Original saved, RestoreOptions wanted) {
         return new Inheritance(cluster, store, backup, saved, wanted, warnings);
     }
 
@@ -214,7 +213,7 @@ public final class BackupRestore {
      */
     RestoreReport toNewVolume(
             String name, RewriteRequest request, long minimumBytes, RestoreOptions wanted) {
-        Backups.VolumeSettings saved = backups.settings(backup);
+        Backups.Original saved = backups.settings(backup);
         BackupHold hold = hold(request.id(), name);
         VolumeRow volume;
         try {

@@ -7,20 +7,21 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorStatus;
-import io.ashlar.metadata.model.VolumeLimits;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.action.schedule.ScheduledBackups;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DiskIdentities;
-import io.ashlar.ops.action.volume.VolumePolicyChange;
+import io.ashlar.ops.action.volume.VolumeSettingsChange;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import java.util.List;
@@ -40,7 +41,7 @@ final class Inheritance {
     private final ClusterAccess cluster;
     private final BackupStoreAccess store;
     private final Backup backup;
-    private final Backups.VolumeSettings saved;
+    private final Backups.Original saved;
     private final RestoreOptions options;
     private final Consumer<String> warnings;
 
@@ -48,7 +49,7 @@ final class Inheritance {
             ClusterAccess cluster,
             BackupStoreAccess store,
             Backup backup,
-            Backups.VolumeSettings saved,
+            Backups.Original saved,
             RestoreOptions options,
             Consumer<String> warnings) {
         this.cluster = cluster;
@@ -64,14 +65,14 @@ final class Inheritance {
         withCurrent(
                 created,
                 volume -> {
-                    if (replacesOriginal(volume.name())) {
+                    boolean replacement = replacesOriginal(volume.name());
+                    if (replacement) {
                         setLabels(volume);
                         setSchedules(volume);
                         // Kubernetes finds and deletes a claim's volume by its new
                         // PersistentVolume.
                         if (options.caller() != RestoreOptions.Caller.CSI) {
                             setIdentity(volume);
-                            setProtection(volume);
                         }
                     } else {
                         String reason = "it is an additional copy";
@@ -80,9 +81,10 @@ final class Inheritance {
                             lacks(volume).identity(reason);
                         }
                     }
-                    setLimits(volume);
+                    setSettings(
+                            volume, replacement && options.caller() != RestoreOptions.Caller.CSI);
                 });
-        if (saved.policy().isEmpty()) {
+        if (!saved.settings().has(VolumeSetting.MIRRORS)) {
             warnings.accept(
                     "the backup is from an earlier release, which did not record placement, I/O limits and schedules: check those of volume '%s'"
                             .formatted(created.name()));
@@ -96,6 +98,13 @@ final class Inheritance {
                 volume -> {
                     if (volume.id().value() != backup.volumeId() || !isSameCluster()) {
                         warnOfDifferences(volume, "an existing volume keeps its own");
+                    }
+                    VolumeSettings ignored = options.settings().differingFrom(settingsOf(volume));
+                    if (!ignored.isEmpty()) {
+                        warnings.accept(
+                                "volume '%s' exists, so it keeps its settings; if needed, run: ashlar volume set %s %s"
+                                        .formatted(
+                                                volume.name(), volume.name(), ignored.toOptions()));
                     }
                 });
     }
@@ -260,24 +269,36 @@ final class Inheritance {
         }
     }
 
-    private void setProtection(VolumeRow volume) {
-        if (saved.deleteProtection()) {
-            Command command = new Command.ProtectVolume(volume.name(), true);
-            failure(() -> cluster.submit(command, Answer.Done.class))
-                    .ifPresent(lacks(volume)::protection);
+    /**
+     * Whether a saved value is set after the copy: a limit would slow that, and a cluster may lack
+     * the others.
+     */
+    static boolean followsCopy(VolumeSetting setting) {
+        return setting.feature() == Feature.INITIAL_LIMITS
+                || setting.storage() == VolumeSetting.Storage.TABLE;
+    }
+
+    private void setSettings(VolumeRow volume, boolean replacement) {
+        VolumeSettings current = settingsOf(volume);
+        VolumeSettings wanted =
+                saved.settings()
+                        .only(setting -> replacement || setting.isInheritedByCopies())
+                        .only(setting -> !current.isSet(setting))
+                        .with(options.settings())
+                        .only(Inheritance::followsCopy)
+                        .differingFrom(current);
+        // A group of an earlier version accepts only the policy.
+        for (VolumeSetting.Storage storage : VolumeSetting.Storage.values()) {
+            VolumeSettings part = wanted.in(storage);
+            if (!part.isEmpty()) {
+                failure(() -> new VolumeSettingsChange(cluster, volume.name()).run(part))
+                        .ifPresent(reason -> lacks(volume).settings(part, reason));
+            }
         }
     }
 
-    private void setLimits(VolumeRow volume) {
-        VolumeLimits current = volume.policy().limits();
-        VolumeLimits limits =
-                saved.policy().map(options.policy()).map(VolumePolicy::limits).orElse(current);
-        if (!limits.equals(current)) {
-            failure(() ->
-                            new VolumePolicyChange(cluster, volume.name())
-                                    .run(policy -> policy.withLimits(limits)))
-                    .ifPresent(reason -> lacks(volume).limits(limits, reason));
-        }
+    private VolumeSettings settingsOf(VolumeRow volume) {
+        return VolumeSettings.of(volume, cluster.storedSettings(volume.id()));
     }
 
     private CopyWarnings lacks(VolumeRow volume) {

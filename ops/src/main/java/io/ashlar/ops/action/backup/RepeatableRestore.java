@@ -3,7 +3,6 @@ package io.ashlar.ops.action.backup;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteSource;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.rewrite.OverwritePolicy;
@@ -76,11 +75,7 @@ public final class RepeatableRestore {
      * Restores to a new volume for a claim, of at least {@code minimumBytes}. If an earlier attempt
      * has left a {@linkplain #isRestoring partly restored} volume, the caller must have deleted it.
      */
-    public void create(
-            String name, long minimumBytes, VolumePolicy policy, Map<String, String> labels) {
-        RestoreOptions options =
-                new RestoreOptions(
-                        RestoreOptions.Caller.CSI, _ -> policy, Optional.empty(), labels);
+    public void create(String name, long minimumBytes, RestoreOptions options) {
         restore.toNewVolume(
                 name, request, minimumBytes, options.withLabel(RESTORING, request.id().toString()));
         VolumeRewrite.markRestored(cluster, name, request.id());

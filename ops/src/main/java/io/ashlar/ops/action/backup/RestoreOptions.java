@@ -1,22 +1,25 @@
 package io.ashlar.ops.action.backup;
 
+import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /**
  * What the caller of a restore asks of a new volume. Everything else comes from the backup.
  *
- * @param policy applies the caller's settings, including a key, to the saved policy
+ * @param key the key of an encrypted volume
  * @param blockBytes the logical block size, instead of the saved one
  * @param labels the labels that the volume has from its creation
  */
 public record RestoreOptions(
         Caller caller,
-        UnaryOperator<VolumePolicy> policy,
+        VolumeSettings settings,
+        Optional<WrappedKey> key,
         Optional<Integer> blockBytes,
         Map<String, String> labels) {
 
@@ -29,9 +32,10 @@ public record RestoreOptions(
         CSI
     }
 
-    /** Returns options that override only the policy. */
-    public static RestoreOptions of(Caller caller, UnaryOperator<VolumePolicy> policy) {
-        return new RestoreOptions(caller, policy, Optional.empty(), Map.of());
+    /** Returns options without labels, and with the saved block size. */
+    public static RestoreOptions of(
+            Caller caller, VolumeSettings settings, Optional<WrappedKey> key) {
+        return new RestoreOptions(caller, settings, key, Optional.empty(), Map.of());
     }
 
     /**
@@ -42,14 +46,28 @@ public record RestoreOptions(
         boolean ofClaim = volume.labels().containsKey(ClaimName.RESTORING_LABEL);
         return new RestoreOptions(
                 ofClaim ? Caller.CSI : caller,
-                saved -> ofClaim || volume.policy().limits().any() ? volume.policy() : saved,
+                ofClaim ? VolumeSettings.of(volume) : VolumeSettings.NONE,
+                volume.policy().key(),
                 Optional.empty(),
                 volume.labels());
     }
 
-    RestoreOptions withLabel(String key, String value) {
+    RestoreOptions withLabel(String name, String value) {
         Map<String, String> all = new TreeMap<>(labels);
-        all.put(key, value);
-        return new RestoreOptions(caller, policy, blockBytes, all);
+        all.put(name, value);
+        return new RestoreOptions(caller, settings, key, blockBytes, all);
+    }
+
+    /** Applies the caller's settings to a saved policy, whose numbers yield to them. */
+    VolumePolicy applyTo(VolumePolicy saved) {
+        int needed =
+                Math.max(
+                        (int) settings.get(VolumeSetting.MIN_IN_SYNC),
+                        (int) settings.get(VolumeSetting.MIN_COPIES));
+        return VolumeSettings.of(saved)
+                .withMirrors(Math.max(needed, saved.mirrors()))
+                .overriddenBy(settings)
+                .applyTo(saved)
+                .withKey(key);
     }
 }

@@ -2,19 +2,17 @@ package io.ashlar.ops.action.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.model.DeviceClass;
-import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.action.volume.PolicyChange;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -31,14 +29,14 @@ final class RestoredVolumeCreation {
 
     private final MetadataRequests cluster;
     private final Backup backup;
-    private final Backups.VolumeSettings saved;
+    private final Backups.Original saved;
     private final RestoreOptions options;
     private final Consumer<String> warnings;
 
     RestoredVolumeCreation(
             MetadataRequests cluster,
             Backup backup,
-            Backups.VolumeSettings saved,
+            Backups.Original saved,
             RestoreOptions options,
             Consumer<String> warnings) {
         this.cluster = cluster;
@@ -67,7 +65,10 @@ final class RestoredVolumeCreation {
                                             name,
                                             refusals.getFirst(),
                                             name,
-                                            arguments(policies.getFirst())));
+                                            VolumeSettings.of(policies.getFirst())
+                                                    .only(setting ->
+                                                            !Inheritance.followsCopy(setting))
+                                                    .toOptions()));
                 }
                 return volume;
             } catch (StorageException e) {
@@ -85,11 +86,14 @@ final class RestoredVolumeCreation {
      */
     private List<VolumePolicy> policies() {
         VolumePolicy exact =
-                saved.policy().orElse(PolicyChange.DEFAULT).withLimits(VolumeLimits.NONE);
+                saved.settings()
+                        .applyTo(VolumeSettings.DEFAULT_POLICY)
+                        .withLimits(VolumeLimits.NONE);
         VolumePolicy anyClass = exact.withDeviceClass(Optional.empty());
         VolumePolicy anywhere = anyClass.withStrictZones(false);
         VolumePolicy fewer =
-                anywhere.withMirrors(Math.min(exact.mirrors(), PolicyChange.DEFAULT.mirrors()));
+                anywhere.withMirrors(
+                        Math.min(exact.mirrors(), VolumeSettings.DEFAULT_POLICY.mirrors()));
         List<VolumePolicy> relaxed =
                 Stream.of(
                                 anyClass,
@@ -104,40 +108,29 @@ final class RestoredVolumeCreation {
                         relaxed.stream().map(RestoredVolumeCreation::withAtLeastDefaultMirrors),
                         relaxed.stream())
                 .flatMap(policies -> policies)
-                .map(options.policy())
+                .map(options::applyTo)
                 .distinct()
                 .toList();
     }
 
     /** Fewer mirrors may have been enough only with the saved device class or zones. */
     private static VolumePolicy withAtLeastDefaultMirrors(VolumePolicy policy) {
-        return policy.withMirrors(Math.max(policy.mirrors(), PolicyChange.DEFAULT.mirrors()));
-    }
-
-    private static String arguments(VolumePolicy policy) {
-        return "--mirrors %s --min-in-sync %s --min-copies %s --device-class %s --strict-zones=%s"
-                .formatted(
-                        policy.mirrors(),
-                        policy.minInSync(),
-                        policy.minCopies(),
-                        policy.deviceClass().map(DeviceClass::name).orElse("any"),
-                        policy.strictZones());
+        return policy.withMirrors(
+                Math.max(policy.mirrors(), VolumeSettings.DEFAULT_POLICY.mirrors()));
     }
 
     private VolumeRow create(String name, long sizeBytes, VolumePolicy policy) {
-        Map<String, String> labels = options.labels();
-        if (labels.containsKey(VolumeCompression.LABEL)
-                || VolumeCompression.of(saved.labels()) == VolumeCompression.OFF) {
-            return create(name, sizeBytes, policy, labels);
+        // A protected volume could not be deleted if the restore fails.
+        VolumeSettings given =
+                options.settings().only(setting -> setting != VolumeSetting.DELETE_PROTECTION);
+        VolumeSettings compression = saved.settings().in(VolumeSetting.Storage.LABEL);
+        if (given.has(VolumeSetting.COMPRESSION) || !compression.isSet(VolumeSetting.COMPRESSION)) {
+            return create(name, sizeBytes, policy, given);
         }
         String obstacle = "it is encrypted";
         if (policy.key().isEmpty()) {
             try {
-                return create(
-                        name,
-                        sizeBytes,
-                        policy,
-                        VolumeCompression.addTo(labels, Optional.of("zstd")));
+                return create(name, sizeBytes, policy, given.with(compression));
             } catch (StorageException e) {
                 if (e.code() != ErrorCode.WRONG_VERSION) {
                     throw e;
@@ -145,16 +138,16 @@ final class RestoredVolumeCreation {
                 obstacle = String.valueOf(e.getMessage());
             }
         }
-        VolumeRow plain = create(name, sizeBytes, policy, labels);
+        VolumeRow plain = create(name, sizeBytes, policy, given);
         warnings.accept("volume '%s' will not be compressed: %s".formatted(name, obstacle));
         return plain;
     }
 
     private VolumeRow create(
-            String name, long sizeBytes, VolumePolicy policy, Map<String, String> labels) {
+            String name, long sizeBytes, VolumePolicy policy, VolumeSettings settings) {
         // A larger volume could need too many extents of the saved size.
         long extentBytes = sizeBytes == backup.size() ? saved.extentBytes() : 0;
-        return new VolumeCreation(cluster, labels)
+        return new VolumeCreation(cluster, settings, options.labels())
                 .create(
                         name,
                         sizeBytes,

@@ -9,7 +9,8 @@ import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.ops.action.volume.PolicyChange;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.CapacityReport;
 import java.util.Optional;
@@ -24,16 +25,12 @@ public final class PoolCapacity {
     public static CapacityReport ask(
             MetadataClient metadata, String prefix, int mirrors, String deviceClass) {
         VolumePolicy policy =
-                new PolicyChange(
-                                Optional.of(mirrors),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.of(deviceClass).filter(name -> !name.isEmpty()),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty())
-                        .applyTo(PolicyChange.DEFAULT);
+                VolumeSettings.NONE
+                        .with(VolumeSetting.MIRRORS, mirrors)
+                        .with(
+                                VolumeSetting.DEVICE_CLASS,
+                                deviceClass.isEmpty() ? DeviceClass.ANY : deviceClass)
+                        .applyTo(VolumeSettings.DEFAULT_POLICY);
         Answer.Servers servers =
                 Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
         Optional<Long> free =

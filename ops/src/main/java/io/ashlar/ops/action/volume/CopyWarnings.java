@@ -5,8 +5,8 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
-import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -56,20 +56,8 @@ public final class CopyWarnings {
                         .formatted(copy, original, reason));
     }
 
-    public void protection(String reason) {
-        warn("the delete protection", reason, "volume protect " + copy);
-    }
-
-    public void limits(VolumeLimits limits, String reason) {
-        warn(
-                "the I/O limits",
-                reason,
-                "volume set %s --iops %s --bandwidth %s --burst %s"
-                        .formatted(
-                                copy,
-                                limits.iops(),
-                                limits.bytesPerSecond(),
-                                limits.burst().toSeconds()));
+    public void settings(VolumeSettings settings, String reason) {
+        warn("all settings", reason, "volume set " + copy + " " + settings.toOptions());
     }
 
     public void schedule(ScheduleSettings settings, String reason) {

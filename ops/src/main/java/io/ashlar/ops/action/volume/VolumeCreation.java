@@ -13,6 +13,8 @@ import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,16 +33,23 @@ import java.util.function.Supplier;
 public final class VolumeCreation {
 
     private final MetadataRequests metadata;
+    private final VolumeSettings given;
     private final Map<String, String> labels;
 
     public VolumeCreation(MetadataRequests metadata) {
-        this(metadata, Map.of());
+        this(metadata, VolumeSettings.NONE, Map.of());
     }
 
-    /** Gives these labels to the volumes that it creates. */
-    public VolumeCreation(MetadataRequests metadata, Map<String, String> labels) {
+    /**
+     * Gives these settings and labels to the volumes that it creates. The settings override a
+     * call's policy.
+     */
+    public VolumeCreation(
+            MetadataRequests metadata, VolumeSettings given, Map<String, String> labels) {
         this.metadata = metadata;
-        this.labels = labels;
+        this.given = given;
+        this.labels = new TreeMap<>(labels);
+        this.labels.putAll(given.toLabels());
     }
 
     /** Generates a volume key, wrapped by the first master key in the file, if a file is given. */
@@ -60,8 +70,9 @@ public final class VolumeCreation {
      * @throws StorageException {@code WRONG_VERSION} if the group would ignore a setting
      */
     public VolumeView create(
-            String name, long sizeBytes, long extentBytes, VolumePolicy policy, int blockBytes) {
-        Command command =
+            String name, long sizeBytes, long extentBytes, VolumePolicy base, int blockBytes) {
+        VolumePolicy policy = given.applyTo(base);
+        Command.CreateVolume command =
                 new Command.CreateVolume(
                                 UUID.randomUUID(), name, sizeBytes, extentBytes, policy, blockBytes)
                         .withLabels(labels);
@@ -80,7 +91,12 @@ public final class VolumeCreation {
                             row -> row.policy().key().equals(policy.key()),
                             () -> without("encrypted volumes")));
         }
-        return submit(command, settings);
+        VolumeSettings stored = given.in(VolumeSetting.Storage.TABLE).only(given::isSet);
+        return submit(
+                stored.isEmpty()
+                        ? command
+                        : new Command.CreateWithSettings(command, stored.toText()),
+                settings);
     }
 
     /**
@@ -89,8 +105,9 @@ public final class VolumeCreation {
      * @param sizeBytes the clone's size; 0 for the snapshot's size
      */
     public VolumeView createClone(
-            SnapshotName parent, String name, long sizeBytes, VolumePolicy policy) {
-        Command command =
+            SnapshotName parent, String name, long sizeBytes, VolumePolicy base) {
+        VolumePolicy policy = VolumeSettings.of(base).overriddenBy(given).applyTo(base);
+        Command.CloneSnapshot command =
                 new Command.CloneSnapshot(
                                 UUID.randomUUID(),
                                 parent.volume(),
@@ -99,7 +116,14 @@ public final class VolumeCreation {
                                 sizeBytes,
                                 policy)
                         .withLabels(labels);
-        return submit(command, mirrorRules(policy));
+        VolumeSettings stored =
+                given.in(VolumeSetting.Storage.TABLE)
+                        .only(setting -> given.isSet(setting) || setting.isInheritedByCopies());
+        return submit(
+                stored.isEmpty()
+                        ? command
+                        : new Command.CloneWithSettings(command, stored.toText()),
+                mirrorRules(policy));
     }
 
     /** A requested setting that an earlier version would ignore. */
@@ -113,7 +137,7 @@ public final class VolumeCreation {
                     new Setting(
                             Feature.MIRROR_RULES,
                             row -> row.policy().sameMirrorRules(policy),
-                            VolumePolicyChange::rulesIgnored));
+                            VolumeSettingsChange::rulesIgnored));
         }
         return settings;
     }

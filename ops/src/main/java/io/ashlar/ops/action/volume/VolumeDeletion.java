@@ -6,11 +6,11 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.Heartbeats;
 import io.ashlar.ops.action.rewrite.RestoreHolds;
 import io.ashlar.ops.cluster.Answers;
@@ -87,12 +87,8 @@ public final class VolumeDeletion {
 
     /** Whether a volume has delete protection. */
     public static boolean isProtected(MetadataRequests metadata, VolumeId volume) {
-        return Rejections.ifSupported(() ->
-                        metadata.ask(new Query.ShowContents(List.of(volume)), Answer.Contents.class)
-                                .volumes())
-                .orElse(List.of())
-                .stream()
-                .anyMatch(VolumeContent::deleteProtection);
+        return VolumeSettings.parse(metadata.storedSettings(volume))
+                .isSet(VolumeSetting.DELETE_PROTECTION);
     }
 
     private Optional<RewriteRow> restoreOf(String name) {

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
@@ -15,10 +16,13 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Changes the labels of volumes, and finds volumes by them. */
 public final class VolumeLabels {
@@ -28,15 +32,27 @@ public final class VolumeLabels {
         this.metadata = metadata;
     }
 
-    /** Sets some labels and removes others, atomically. */
+    /**
+     * Sets some labels and removes others, atomically. A system label may be named only if it stays
+     * as it is.
+     */
     public VolumeView run(String volume, Map<String, String> set, Set<String> remove) {
-        requireSupport(MetadataRequests.over(metadata), set);
-        return Answers.volume(metadata.submit(new Command.SetLabels(volume, set, remove)));
-    }
-
-    /** Turns compression on or off. */
-    public VolumeView compress(String volume, String setting) {
-        return run(volume, VolumeCompression.addTo(Map.of(), Optional.of(setting)), Set.of());
+        Map<String, String> toSet = new HashMap<>(set);
+        Set<String> toRemove = new HashSet<>(remove);
+        for (SystemLabel label :
+                SystemLabel.among(Stream.concat(set.keySet().stream(), remove.stream()).toList())) {
+            String current =
+                    MetadataRequests.over(metadata)
+                            .volume(volume)
+                            .volume()
+                            .labels()
+                            .get(label.key());
+            if (!Objects.equals(toSet.remove(label.key()), current)
+                    || (toRemove.remove(label.key()) && current != null)) {
+                throw label.refusal();
+            }
+        }
+        return Answers.volume(metadata.submit(new Command.SetLabels(volume, toSet, toRemove)));
     }
 
     /** Refuses compression if the leader would store it as an ordinary label. */

@@ -14,6 +14,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.backup.BackupChecks;
 import io.ashlar.ops.action.backup.BackupCreation;
@@ -21,6 +22,7 @@ import io.ashlar.ops.action.backup.BackupRestore;
 import io.ashlar.ops.action.backup.RepeatableRestore;
 import io.ashlar.ops.action.backup.RestoreOptions;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.BackupOwner;
@@ -119,11 +121,7 @@ final class BackupRoutes {
             @JsonPropertyDescription(
                             "Replaces the content of an existing volume, which is kept in a snapshot.")
                     Optional<Boolean> overwrite,
-            Optional<Policy> policy) {
-        VolumePolicy applyTo(VolumePolicy saved) {
-            return policy.map(given -> given.change().applyToInherited(saved)).orElse(saved);
-        }
-    }
+            Optional<Policy> policy) {}
 
     private final ApiSettings settings;
     private final JobRunner jobs;
@@ -388,7 +386,10 @@ final class BackupRoutes {
     private Job restore(Call call, Restore wanted) {
         SnapshotName name = name(call);
         String to = call.volume(wanted.to);
-        VolumePolicy _ = Policy.ofNewVolume(wanted.policy); // refuses an invalid one before the job
+        VolumeSettings given = Policy.given(wanted.policy);
+        VolumePolicy _ =
+                given.applyTo(
+                        VolumeSettings.DEFAULT_POLICY); // refuses an invalid one before the job
         return start(
                 call,
                 to,
@@ -405,9 +406,7 @@ final class BackupRoutes {
                                     job::warn,
                                     job::warn);
                     Optional<WrappedKey> key = settings.newKey(backup.encrypted());
-                    RestoreOptions options =
-                            RestoreOptions.of(
-                                    caller(call), saved -> wanted.applyTo(saved).withKey(key));
+                    RestoreOptions options = RestoreOptions.of(caller(call), given, key);
                     Optional<String> kept =
                             new RepeatableRestore(job.cluster(), restore, job.rewriteRequest())
                                     .run(to, wanted.overwrite.orElse(false), options);

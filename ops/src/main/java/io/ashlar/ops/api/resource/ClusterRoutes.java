@@ -16,8 +16,8 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.server.FreeCapacity;
-import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.cluster.Answers;
@@ -134,7 +134,7 @@ final class ClusterRoutes {
     private static Cluster cluster(Call call) {
         Answer.Servers servers =
                 call.cluster().ask(new Query.ListServers(true), Answer.Servers.class);
-        FreeCapacity free = FreeCapacity.of(servers, PolicyChange.DEFAULT);
+        FreeCapacity free = FreeCapacity.of(servers, VolumeSettings.DEFAULT_POLICY);
         return new Cluster(
                 call.cluster().clusterId().toString(),
                 servers.devices().stream()
@@ -144,7 +144,7 @@ final class ClusterRoutes {
                 free.availableBytes(),
                 free.largestBytes(),
                 Version.CURRENT,
-                FreeCapacity.writableBytes(servers, PolicyChange.DEFAULT));
+                FreeCapacity.writableBytes(servers, VolumeSettings.DEFAULT_POLICY));
     }
 
     private static Rates rates(Call call) {

@@ -11,6 +11,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
@@ -93,10 +95,8 @@ final class DeletionRoutes {
     }
 
     private static DeleteProtection protect(Call call, DeleteProtection wanted) {
-        call.cluster()
-                .submit(
-                        new Command.ProtectVolume(call.volume(), wanted.enabled),
-                        Answer.Done.class);
+        VolumeRoutes.change(
+                call, VolumeSettings.NONE.with(VolumeSetting.DELETE_PROTECTION, wanted.enabled));
         return wanted;
     }
 

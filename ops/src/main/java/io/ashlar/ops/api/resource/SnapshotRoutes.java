@@ -12,14 +12,12 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RequestKey;
-import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.rewrite.SnapshotRevert;
 import io.ashlar.ops.action.snapshot.LabelledSnapshots;
 import io.ashlar.ops.action.snapshot.SnapshotCreation;
-import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.action.volume.VolumeClone;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.api.route.Call;
@@ -27,6 +25,7 @@ import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
+import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.report.RevertReport;
 import io.ashlar.ops.report.TextForm;
@@ -267,20 +266,12 @@ final class SnapshotRoutes {
 
     private static VolumeView createClone(Call call, SnapshotName snapshot, NewClone wanted) {
         String name = call.volume(wanted.name);
-        VolumePolicy parent = parentPolicy(call);
-        VolumePolicy inherited =
-                wanted.policy
-                        .flatMap(Policy::mirrors)
-                        .map(count -> Arguments.checked(() -> parent.withMirrors(count)))
-                        .orElse(parent);
+
         return new VolumeCreation(
                         call.cluster(),
-                        VolumeCompression.addTo(call.labels(wanted.labels), wanted.compression))
-                .createClone(
-                        snapshot,
-                        name,
-                        wanted.size.orElse(0L),
-                        wanted.policy.map(policy -> policy.applyTo(inherited)).orElse(inherited));
+                        Policy.given(wanted.policy, wanted.compression),
+                        call.labels(wanted.labels))
+                .createClone(snapshot, name, wanted.size.orElse(0L), parentPolicy(call));
     }
 
     /** A missing parent is left to the metadata group, which may know the request's key. */
@@ -288,7 +279,7 @@ final class SnapshotRoutes {
         return call.cluster().ask(new Query.ShowVolume(call.volume(), true))
                         instanceof Answer.Volume(var view)
                 ? view.volume().policy()
-                : PolicyChange.DEFAULT;
+                : VolumeSettings.DEFAULT_POLICY;
     }
 
     private Job revert(Call call) {

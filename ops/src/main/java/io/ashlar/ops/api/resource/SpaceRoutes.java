@@ -3,9 +3,9 @@ package io.ashlar.ops.api.resource;
 import static io.ashlar.ops.api.route.Access.READ;
 
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.server.PoolCapacity;
-import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Caller;
@@ -103,7 +103,9 @@ final class SpaceRoutes {
         return PoolCapacity.ask(
                 call.cluster(),
                 prefix(call),
-                call.text(MIRRORS).map(Integer::parseInt).orElse(PolicyChange.DEFAULT.mirrors()),
+                call.text(MIRRORS)
+                        .map(Integer::parseInt)
+                        .orElse(VolumeSettings.DEFAULT_POLICY.mirrors()),
                 call.text(POOL_CLASS).orElse(""));
     }
 

@@ -11,10 +11,13 @@ import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Located;
+import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.Tagged;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.ConditionReport;
@@ -100,13 +103,16 @@ record Volume(
             Optional<VolumeHealth> health,
             Optional<ConditionReport> condition,
             Optional<String> warning) {
+        VolumeSettings settings =
+                content.map(known -> VolumeSettings.of(row, known.settings()))
+                        .orElseGet(() -> VolumeSettings.of(row));
         return new Volume(
                 row.name(),
                 row.id().value(),
                 row.sizeBytes(),
                 row.blockBytes(),
                 row.labels(),
-                Policy.of(row.policy()),
+                new Policy(settings.byKey()),
                 row.policy().key().isPresent(),
                 VolumeCompression.of(row.labels()).toString(),
                 row.origin().isPresent(),
@@ -118,7 +124,7 @@ record Volume(
                 "\"" + VolumeVersion.of(row).tag() + "\"",
                 content.map(VolumeContent::dataBytes).filter(bytes -> bytes >= 0),
                 content.map(VolumeContent::parent).filter(name -> !name.isEmpty()),
-                content.map(VolumeContent::deleteProtection),
+                content.map(_ -> settings.isSet(VolumeSetting.DELETE_PROTECTION)),
                 warning);
     }
 
@@ -138,7 +144,7 @@ record Volume(
                                                         row.id(),
                                                         "",
                                                         row.dataBytes(),
-                                                        row.deleteProtection())));
+                                                        row.settings())));
     }
 
     @Override

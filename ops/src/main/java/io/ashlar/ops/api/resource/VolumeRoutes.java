@@ -13,9 +13,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
-import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Arguments;
@@ -26,12 +27,13 @@ import io.ashlar.ops.action.volume.VolumeGrowth;
 import io.ashlar.ops.action.volume.VolumeHandover;
 import io.ashlar.ops.action.volume.VolumeLabels;
 import io.ashlar.ops.action.volume.VolumeLookup;
-import io.ashlar.ops.action.volume.VolumePolicyChange;
 import io.ashlar.ops.action.volume.VolumeRename;
+import io.ashlar.ops.action.volume.VolumeSettingsChange;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
+import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.explain.Overview;
 import io.ashlar.ops.explain.VolumeDiagnosis;
@@ -76,6 +78,20 @@ final class VolumeRoutes {
                     Optional<String> compression,
             Optional<Policy> policy,
             Optional<Map<String, String>> labels) {}
+
+    record Setting(
+            @JsonPropertyDescription("Its field in `policy`.") String name,
+            @JsonPropertyDescription("Its option on the command line.") String option,
+            @JsonPropertyDescription("A placeholder for its value, or all values separated by `|`.")
+                    String syntax,
+            String description) {
+        static Setting of(VolumeSetting setting) {
+            return new Setting(
+                    setting.key(), setting.option(), setting.type().label(), setting.help());
+        }
+    }
+
+    record SettingList(List<Setting> settings) {}
 
     record NewSize(
             @JsonPropertyDescription("The new total size.") long size,
@@ -154,11 +170,28 @@ final class VolumeRoutes {
                                 "Explains a volume's problems: their causes, and what to do.")
                         .answers(200, Diagnosis.class, VolumeRoutes::explain),
                 Route.of(
+                                "GET /v1/volume-settings",
+                                "describeVolumeSettings",
+                                READ,
+                                "Describes the settings that volumes have in this version.")
+                        .answers(
+                                200,
+                                SettingList.class,
+                                _ ->
+                                        new SettingList(
+                                                Arrays.stream(VolumeSetting.values())
+                                                        .map(Setting::of)
+                                                        .toList())),
+                Route.of(
                                 "PATCH /v1/volumes/{volume}/policy",
                                 "changePolicy",
                                 CHANGE_VOLUMES,
-                                "Changes a volume's mirrors, placement rules or I/O limits.")
-                        .answers(200, Policy.class, Volume.class, VolumeRoutes::changePolicy),
+                                "Changes a volume's settings. If one is refused, none is changed.")
+                        .answers(
+                                200,
+                                Policy.class,
+                                Volume.class,
+                                (call, wanted) -> change(call, wanted.settings())),
                 Route.of(
                                 "PATCH /v1/volumes/{volume}/labels",
                                 "changeLabels",
@@ -175,11 +208,11 @@ final class VolumeRoutes {
                                 NewCompression.class,
                                 Volume.class,
                                 (call, wanted) ->
-                                        Volume.of(
-                                                new VolumeLabels(call.cluster())
-                                                        .compress(
-                                                                call.volume(),
-                                                                wanted.compression))),
+                                        change(
+                                                call,
+                                                VolumeSettings.NONE.with(
+                                                        VolumeSetting.COMPRESSION,
+                                                        wanted.compression))),
                 Route.of(
                                 "POST /v1/volumes/{volume}/grow",
                                 "growVolume",
@@ -271,13 +304,13 @@ final class VolumeRoutes {
     private Volume create(Call call, NewVolume wanted) {
         String name = call.volume(wanted.name);
         VolumePolicy policy =
-                Policy.ofNewVolume(wanted.policy)
-                        .withKey(settings.newKey(wanted.encrypted.orElse(false)));
+                VolumeSettings.DEFAULT_POLICY.withKey(
+                        settings.newKey(wanted.encrypted.orElse(false)));
         return Volume.of(
                 new VolumeCreation(
                                 call.cluster(),
-                                VolumeCompression.addTo(
-                                        call.labels(wanted.labels), wanted.compression))
+                                Policy.given(wanted.policy, wanted.compression),
+                                call.labels(wanted.labels))
                         .create(
                                 name,
                                 wanted.size,
@@ -309,17 +342,16 @@ final class VolumeRoutes {
                 VolumeDiagnosis.ask(call.cluster(), view, Overview.cluster(call.cluster())));
     }
 
-    private static Volume changePolicy(Call call, Policy wanted) {
-        return Volume.of(
-                new VolumePolicyChange(call.cluster(), call.volume()).run(wanted::applyTo));
+    static Volume change(Call call, VolumeSettings wanted) {
+        return Volume.of(new VolumeSettingsChange(call.cluster(), call.volume()).run(wanted));
     }
 
     private static Volume changeLabels(Call call, LabelChange wanted) {
         Set<String> removed = Set.copyOf(wanted.remove.orElse(List.of()));
+        Map<String, String> set = wanted.set.orElse(Map.of());
+        call.checkLabels(set.keySet());
         call.checkLabels(removed);
-        return Volume.of(
-                new VolumeLabels(call.cluster())
-                        .run(call.volume(), call.labels(wanted.set), removed));
+        return Volume.of(new VolumeLabels(call.cluster()).run(call.volume(), set, removed));
     }
 
     private static Volume grow(Call call, NewSize wanted) {

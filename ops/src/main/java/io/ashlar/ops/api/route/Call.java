@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.api.http.Request;
@@ -104,10 +105,14 @@ public final class Call {
         }
     }
 
-    /** Returns the labels of a request after checking that the token may set them. */
+    /** Returns the labels for a new volume after checking that the token may set them. */
     public Map<String, String> labels(Optional<Map<String, String>> given) {
         Map<String, String> labels = given.orElse(Map.of());
         checkLabels(labels.keySet());
+        List<SystemLabel> reserved = SystemLabel.among(labels.keySet());
+        if (!reserved.isEmpty()) {
+            throw reserved.getFirst().refusal();
+        }
         return labels;
     }
 

@@ -1,6 +1,7 @@
 package io.ashlar.ops.api.route;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.ops.report.TextForm;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -78,9 +79,21 @@ sealed interface Shape {
     }
 
     private static List<Field> fields(Class<?> type, Class<?> variable) {
+        if (type == Policy.class) {
+            return Arrays.stream(VolumeSetting.values()).map(Shape::field).toList();
+        }
         return Arrays.stream(type.getRecordComponents())
                 .map(each -> field(each, variable))
                 .toList();
+    }
+
+    private static Field field(VolumeSetting setting) {
+        return new Field(
+                setting.key(),
+                scalar(setting.type().valueClass()),
+                false,
+                setting.help() + " The default is `" + setting.defaultValue() + "`.",
+                Optional.empty());
     }
 
     private static Field field(RecordComponent component, Class<?> variable) {

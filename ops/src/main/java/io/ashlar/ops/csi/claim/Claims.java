@@ -7,6 +7,8 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.backup.ClaimName;
@@ -166,9 +168,13 @@ public final class Claims {
                 Sizes.of(
                         wanted.range().orElse(new Range(0, 0)), Sizes.least(wanted.capabilities()));
         boolean encrypted = StorageClass.encrypted(wanted.parameters());
-        Map<String, String> labels = StorageClass.labels(wanted.parameters(), wanted.mutable());
+        // The volume of an abandoned restore must stay deletable.
+        VolumeSettings settings =
+                VolumeSettings.of(policy)
+                        .with(StorageClass.settings(wanted.parameters(), wanted.mutable()))
+                        .only(setting -> setting != VolumeSetting.DELETE_PROTECTION);
         restores.restore(
-                new Restores.Request(volume, claim, source, from, size, policy, encrypted, labels));
+                new Restores.Request(volume, claim, source, from, size, settings, encrypted));
     }
 
     /** Stops the restore of a volume that is to be deleted. */

@@ -8,14 +8,15 @@ import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.backup.BackupRestore;
 import io.ashlar.ops.action.backup.ClaimBackups;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.action.backup.RepeatableRestore;
+import io.ashlar.ops.action.backup.RestoreOptions;
 import io.ashlar.ops.action.rewrite.RewriteRequest;
 import io.ashlar.ops.action.rewrite.UndoOptions;
 import io.ashlar.ops.action.rewrite.VolumeRewrite;
@@ -57,10 +58,8 @@ public final class Restores implements AutoCloseable {
     /**
      * A requested restore.
      *
-     * @param policy the volume's policy, without a key
+     * @param settings those of the class, with a complete policy
      * @param encrypted whether to encrypt the volume even if the saved one was not
-     * @param labels the settings of the class that are labels. Compression decides whether the data
-     *     fits.
      */
     record Request(
             String volume,
@@ -68,9 +67,8 @@ public final class Restores implements AutoCloseable {
             RestoreSource source,
             BackupStoreAccess store,
             long sizeBytes,
-            VolumePolicy policy,
-            boolean encrypted,
-            Map<String, String> labels) {}
+            VolumeSettings settings,
+            boolean encrypted) {}
 
     private record Started(Request request, Restore work, Attempt<String> attempt) {}
 
@@ -357,13 +355,19 @@ public final class Restores implements AutoCloseable {
             show(0, backup.size());
             String volume = request.volume();
             LOG.info("restoring {}@{} to volume '{}'", backup.volume(), backup.name(), volume);
-            VolumePolicy policy =
-                    request.encrypted() || backup.encrypted()
-                            ? request.policy().withKey(Optional.of(newKey.get()))
-                            : request.policy();
-            Map<String, String> labels = new HashMap<>(request.labels());
-            labels.put(CLAIM_LABEL, request.claim().toString());
-            labels.put(SOURCE_LABEL, request.source().toString());
+            RestoreOptions options =
+                    new RestoreOptions(
+                            RestoreOptions.Caller.CSI,
+                            request.settings(),
+                            request.encrypted() || backup.encrypted()
+                                    ? Optional.of(newKey.get())
+                                    : Optional.empty(),
+                            Optional.empty(),
+                            Map.of(
+                                    CLAIM_LABEL,
+                                    request.claim().toString(),
+                                    SOURCE_LABEL,
+                                    request.source().toString()));
             request.store()
                     .use(
                             LOG::warn,
@@ -382,7 +386,7 @@ public final class Restores implements AutoCloseable {
                                                 cluster.access(),
                                                 restore,
                                                 RewriteRequest.ofJob(id(volume), Instant.now()))
-                                        .create(volume, request.sizeBytes(), policy, labels);
+                                        .create(volume, request.sizeBytes(), options);
                                 return volume;
                             });
             LOG.info("restored volume '{}'", volume);

@@ -15,12 +15,13 @@ import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.server.FreeCapacity;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.action.volume.VolumeDeletion;
-import io.ashlar.ops.action.volume.VolumeLabels;
-import io.ashlar.ops.action.volume.VolumePolicyChange;
+import io.ashlar.ops.action.volume.VolumeSettingsChange;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.claim.Claims;
 import io.ashlar.ops.csi.claim.Restores;
@@ -51,7 +52,6 @@ import io.ashlar.ops.csi.service.Zones;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -61,7 +61,7 @@ public final class Volumes {
     private static final Range ANY = new Range(0, 0);
 
     private final ClusterCalls cluster;
-    private final VolumeCreation creation;
+
     private final Zones zones;
     private final Supplier<MasterKeys> keys;
     private final OperationLocks locks;
@@ -76,7 +76,7 @@ public final class Volumes {
         this.claims = claims;
         this.zones = zones;
         this.cluster = cluster;
-        this.creation = new VolumeCreation(cluster);
+
         this.keys = keys;
         this.locks = locks;
     }
@@ -112,7 +112,7 @@ public final class Volumes {
                     VolumeView made =
                             found.map(existing -> compatible(existing, wanted, policy))
                                     .orElseGet(() -> makeOnce(name, wanted, uses, policy));
-                    label(name, StorageClass.labels(wanted.parameters(), wanted.mutable()));
+                    complete(name, wanted);
                     prepared.completion().run();
                     return new Created(
                             Optional.of(
@@ -125,11 +125,24 @@ public final class Volumes {
                 });
     }
 
-    private void label(String name, Map<String, String> labels) {
-        if (!labels.isEmpty()) {
-            cluster.access()
-                    .withClient(metadata -> new VolumeLabels(metadata).run(name, labels, Set.of()));
+    private static VolumeSettings settings(CreateVolume wanted) {
+        return StorageClass.settings(wanted.parameters(), wanted.mutable());
+    }
+
+    /** Sets what a restore, or an interrupted call of an earlier version, has left out. */
+    private void complete(String name, CreateVolume wanted) {
+        VolumeSettings rest =
+                settings(wanted).only(setting -> setting.storage() != VolumeSetting.Storage.POLICY);
+        if (!rest.isEmpty()) {
+            change(name, rest);
         }
+    }
+
+    private void change(String name, VolumeSettings settings) {
+        cluster.access()
+                .withClient(metadata ->
+                        new VolumeSettingsChange(MetadataRequests.over(metadata), name)
+                                .run(settings));
     }
 
     private VolumeView makeOnce(
@@ -187,13 +200,16 @@ public final class Volumes {
         Range range = wanted.range().orElse(ANY);
         if (wanted.source().isEmpty()) {
             long size = Sizes.of(range, Sizes.least(uses));
-            return creation.create(
-                    name, size, 0, encrypted ? policy.withKey(Optional.of(newKey(keys))) : policy);
+            return new VolumeCreation(cluster, settings(wanted), Map.of())
+                    .create(
+                            name,
+                            size,
+                            0,
+                            encrypted ? policy.withKey(Optional.of(newKey(keys))) : policy);
         }
         Source source = wanted.source().get();
         if (source.snapshot().isPresent()) {
-            return copy(
-                    name, Names.snapshot(source.snapshot().get().id()), range, policy, encrypted);
+            return copy(name, Names.snapshot(source.snapshot().get().id()), range, policy, wanted);
         }
         SnapshotName temporary = new SnapshotName(ContentSource.id(source), Names.ofSource(name));
         try {
@@ -209,7 +225,7 @@ public final class Volumes {
                     : e;
         }
         try {
-            return copy(name, temporary, range, policy, encrypted);
+            return copy(name, temporary, range, policy, wanted);
         } finally {
             cluster.delete(temporary);
         }
@@ -238,7 +254,7 @@ public final class Volumes {
     }
 
     private VolumeView copy(
-            String name, SnapshotName from, Range range, VolumePolicy policy, boolean encrypted) {
+            String name, SnapshotName from, Range range, VolumePolicy policy, CreateVolume wanted) {
         SnapshotRow row = NamedSnapshot.taken(cluster, from).row();
         long size = range.required() == 0 ? row.sizeBytes() : Sizes.of(range, row.sizeBytes());
         if (!Sizes.fit(range, size)) {
@@ -247,20 +263,22 @@ public final class Volumes {
                     "'%s' has a size of %s; a clone cannot be smaller"
                             .formatted(from, new ByteSize(row.sizeBytes())));
         }
-        if (encrypted
+        if (StorageClass.encrypted(wanted.parameters())
                 && cluster.volumeOrRetained(from.volume()).volume().policy().key().isEmpty()) {
             throw Requests.invalid(
                     "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
         }
         Map<String, String> labels = Map.of(ContentSource.LABEL, ContentSource.id(name, from));
         try {
-            return new VolumeCreation(cluster, labels).createClone(from, name, size, policy);
+            return new VolumeCreation(cluster, settings(wanted), labels)
+                    .createClone(from, name, size, policy);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.WRONG_VERSION) {
                 throw e;
             }
             // A peer may be too old for labels. The clone's parent then identifies its source.
-            return creation.createClone(from, name, size, policy);
+            return new VolumeCreation(cluster, settings(wanted), Map.of())
+                    .createClone(from, name, size, policy);
         }
     }
 
@@ -318,13 +336,9 @@ public final class Volumes {
         return locks.run(
                 name,
                 () -> {
-                    cluster.access()
-                            .withClient(metadata ->
-                                    new VolumePolicyChange(MetadataRequests.over(metadata), name)
-                                            .run(policy ->
-                                                    StorageClass.modified(
-                                                            policy, wanted.mutable())));
-                    label(name, StorageClass.labels(Map.of(), wanted.mutable()));
+                    VolumePolicy _ =
+                            StorageClass.modified(view(name).volume().policy(), wanted.mutable());
+                    change(name, StorageClass.settings(Map.of(), wanted.mutable()));
                     return new Done();
                 });
     }

@@ -21,12 +21,13 @@ import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.backup.RestoreOptions.Caller;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DiskIdentities;
-import io.ashlar.ops.action.volume.PolicyChange;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.Backup;
@@ -62,7 +63,8 @@ class InheritanceTest implements ClusterAccess {
     private Backup backup = backupOfDeleted("db");
     private VolumePolicy policy = new VolumePolicy(1, 1, new VolumeLimits(500, 0, Duration.ZERO));
     private List<AppliedSchedule> schedules = List.of(SNAPSHOTS, BACKUPS);
-    private RestoreOptions options = RestoreOptions.of(Caller.OPERATOR, saved -> saved);
+    private RestoreOptions options =
+            RestoreOptions.of(Caller.OPERATOR, VolumeSettings.NONE, Optional.empty());
     private Predicate<Command> lost = _ -> false;
 
     @Override
@@ -104,18 +106,17 @@ class InheritanceTest implements ClusterAccess {
         return SampleBackups.describe(clusterId().toString(), volume, id, "monday", 0);
     }
 
-    private Backups.VolumeSettings saved() {
+    private Backups.Original saved() {
         Map<String, String> labels = new HashMap<>(new ClaimName("shop", "db").labels("fast"));
         labels.putAll(GOLD);
         labels.put(RepeatableRestore.RESTORED_BY, "1");
-        return new Backups.VolumeSettings(
+        return new Backups.Original(
                 512,
                 labels,
-                Optional.of(policy),
+                VolumeSettings.of(policy).with(VolumeSetting.DELETE_PROTECTION, true),
                 2 << 20,
                 schedules,
                 Optional.of(identity()),
-                true,
                 true);
     }
 
@@ -186,7 +187,7 @@ class InheritanceTest implements ClusterAccess {
 
     @Test
     void aTenantDoesNotSetAnAdministratorsSchedule() {
-        options = RestoreOptions.of(Caller.TENANT, saved -> saved);
+        options = RestoreOptions.of(Caller.TENANT, VolumeSettings.NONE, Optional.empty());
 
         assertEquals(List.of(SNAPSHOTS), schedulesOf(restore("db").id()));
         assertWarnings("only an administrator");
@@ -196,7 +197,10 @@ class InheritanceTest implements ClusterAccess {
     void onlyTheSameClaimGetsTheLabelsAndNoneTheSchedules() {
         for (String claim : List.of("db", "test")) {
             options =
-                    RestoreOptions.of(Caller.CSI, _ -> new VolumePolicy(1, 1))
+                    RestoreOptions.of(
+                                    Caller.CSI,
+                                    VolumeSettings.of(new VolumePolicy(1, 1)),
+                                    Optional.empty())
                             .withLabel(ClaimName.RESTORING_LABEL, "shop/" + claim);
 
             VolumeRow restored = restore("pvc-" + claim);
@@ -231,8 +235,8 @@ class InheritanceTest implements ClusterAccess {
                 "the labels",
                 "a snapshot schedule",
                 "NVMe UUID",
-                "volume protect db",
-                "--iops 500");
+                "--iops 500",
+                "volume set db --delete-protection=true");
 
         lost = _ -> false;
         inheritance().complete(restored);
@@ -249,7 +253,11 @@ class InheritanceTest implements ClusterAccess {
         assertEquals(policy.withDeviceClass(Optional.empty()), restore("db").policy());
         assertWarnings("--device-class tape");
 
-        options = RestoreOptions.of(Caller.OPERATOR, saved -> saved.withDeviceClass(tape));
+        options =
+                RestoreOptions.of(
+                        Caller.OPERATOR,
+                        VolumeSettings.NONE.with(VolumeSetting.DEVICE_CLASS, "tape"),
+                        Optional.empty());
         assertEquals(
                 ErrorCode.UNPLACEABLE,
                 assertThrows(StorageException.class, () -> restore("other")).code());
@@ -278,7 +286,7 @@ class InheritanceTest implements ClusterAccess {
         catalog.addServer(3, "zone");
         policy = new VolumePolicy(2, 1).withStrictZones(true);
 
-        assertEquals(PolicyChange.DEFAULT, restore("db").policy());
+        assertEquals(VolumeSettings.DEFAULT_POLICY, restore("db").policy());
         assertWarnings("--mirrors 2");
     }
 }

@@ -378,7 +378,7 @@ class ClaimsTest {
     @Test
     void aProtectedVolumeLosesNothingWithItsClaim() {
         create("1", claim("1", "", SCHEDULES));
-        catalog.submit(new Command.ProtectVolume("pvc-1", true));
+        catalog.submit(new Command.ChangeSettings("pvc-1", Map.of("deleteProtection", "true")));
         commands.clear();
         assertEquals(
                 Status.FAILED_PRECONDITION,

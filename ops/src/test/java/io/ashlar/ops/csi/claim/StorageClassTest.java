@@ -4,11 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -91,10 +98,36 @@ class StorageClassTest {
     }
 
     @Test
+    void theChartAndCinderOfferEverySetting() throws IOException {
+        JsonNode chart =
+                new ObjectMapper()
+                        .readTree(Path.of("kubernetes/chart/values.schema.json").toFile())
+                        .get("properties");
+        String cinder =
+                Files.readString(Path.of("cinder/ashlar_cinder/policy.py"))
+                        .split("def defaults", 2)[0];
+        for (VolumeSetting setting : VolumeSetting.values()) {
+            String name = setting.parameter();
+            assertTrue(chart.at("/storageClass/properties/parameters/properties").has(name), name);
+            assertTrue(chart.get("volumeAttributesClasses").findPath("properties").has(name), name);
+            // Cinder must be able to delete its temporary volumes, which have their source's type.
+            assertEquals(
+                    setting != VolumeSetting.DELETE_PROTECTION,
+                    cinder.contains("\"" + setting.key() + "\""),
+                    name);
+            assertEquals(
+                    VolumeSettings.DEFAULTS.only(setting::equals),
+                    StorageClass.settings(
+                            Map.of(), Map.of(name, setting.defaultValue().toString())));
+        }
+    }
+
+    @Test
     void compressionIsALabelAndExcludesEncryption() {
         assertEquals(
                 Map.of(VolumeCompression.LABEL, "zstd"),
-                StorageClass.labels(Map.of("compression", "off"), Map.of("compression", "ZSTD")));
+                StorageClass.settings(Map.of("compression", "off"), Map.of("compression", "ZSTD"))
+                        .toLabels());
         assertThrows(CallFailure.class, () -> policy(Map.of("compression", "lz4")));
         assertThrows(
                 CallFailure.class,

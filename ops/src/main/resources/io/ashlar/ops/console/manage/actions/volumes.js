@@ -29,6 +29,30 @@ export const create = () => ({
   go: ({ name }) => `volume/${name}`,
 });
 
+/** Has a field for each setting that the API describes, and sends those that the user changes. */
+export const configure = (volume, settings) => ({
+  label: 'Settings',
+  title: `Change the settings of ${volume.name}`,
+  fields: settings.map(({ name, option, syntax, description }) => ({
+    name,
+    label: `${option}: ${description}`,
+    value: String(volume.policy[name]),
+    ...(typeof volume.policy[name] === 'number' && { type: 'number', min: 0 }),
+    ...(syntax.includes('|') && { options: [...new Set([String(volume.policy[name]), ...syntax.split('|')])] }),
+  })),
+  steps: (values) => {
+    const changed = settings.filter(({ name }) => values[name] !== String(volume.policy[name]));
+    const typed = (name) => ({ number: Number(values[name]), boolean: values[name] === 'true', string: values[name] })[typeof volume.policy[name]];
+    return [{
+      method: 'PATCH',
+      target: path`volumes/${volume.name}/policy`,
+      headers: unchanged(volume),
+      body: Object.fromEntries(changed.map(({ name }) => [name, typed(name)])),
+      command: ['volume', 'set', volume.name, changed.map(({ name, option }) => `${option}=${values[name]}`)],
+    }];
+  },
+});
+
 export const grow = (volume) => ({
   label: 'Grow',
   title: `Grow ${volume.name}`,

@@ -15,9 +15,9 @@ import { labelsOf, mirrorsOf, stateOf } from './volumes.js';
 const MAX_CLONES = 200;
 
 async function read(at) {
-  const [space, placement, publications, snapshots, stores] = await Promise.all([
-    get(`${at}/space`), get(`${at}/placement`), all(`${at}/publications`), all(`${at}/snapshots`), all('backup-stores')]);
-  return { space, placement, publications, snapshots, stores };
+  const [space, placement, publications, snapshots, stores, { settings }] = await Promise.all([
+    get(`${at}/space`), get(`${at}/placement`), all(`${at}/publications`), all(`${at}/snapshots`), all('backup-stores'), costly('volume-settings')]);
+  return { space, placement, publications, snapshots, stores, settings };
 }
 
 /** Takes the same parts from the output of 'volume show', which tells less about hosts and snapshots than the API. */
@@ -28,12 +28,12 @@ async function readAnonymously(name) {
     return { ...row, nvme: target, nbd: !target && { export: row.export, uris: report.uris.map((uri) => uri.replace(/[^/]*$/, row.export)) } };
   });
   const { snapshots } = report;
-  return { space: space ?? { volume: {}, snapshots }, placement: report, publications, snapshots, stores: [], report };
+  return { space: space ?? { volume: {}, snapshots }, placement: report, publications, snapshots, stores: [], settings: [], report };
 }
 
 export async function volume({ name }, later) {
   const at = `volumes/${name}`;
-  const [found, { space, placement, publications, snapshots, stores, report }] = await Promise.all([get(at), anonymous ? readAnonymously(name) : read(at)]);
+  const [found, { space, placement, publications, snapshots, stores, settings, report }] = await Promise.all([get(at), anonymous ? readAnonymously(name) : read(at)]);
   const group = found.labels['ashlar.io/replication'];
   const role = group && !anonymous && await get(`replications/${group}`).then((row) => row.role, () => undefined);
   const isReplica = role ? role !== 'primary' : found.condition.causes.includes('replica');
@@ -45,7 +45,7 @@ export async function volume({ name }, later) {
   const ifPrimary = (...actions) => !isReplica && buttons(...actions);
   return () => ({
     title: name,
-    actions: buttons(!isReplica && action.grow(found), action.rename(found), action.label([name]),
+    actions: buttons(!isReplica && action.grow(found), action.configure(found, settings), action.rename(found), action.label([name]),
       found.dependent && action.flatten(name), action.protect(found), !group && !found.deleteProtection && action.remove([found], () => 'volumes')),
     above: [
       element('div.labels.full', {}, labelsOf(found, Infinity)),

@@ -5,50 +5,56 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
- * Caches which of the volumes on this server are compressed. The devices ask it, and {@link #poll}
- * then asks the leader about the volumes that were unknown. While the leader cannot be reached, its
- * last answers stay in force.
+ * Caches the settings of the volumes on this server, except their policies. The devices ask it, and
+ * {@link #poll} then asks the leader about the volumes that were unknown. While the leader cannot
+ * be reached, its last answers stay in force.
  */
-public final class CompressionSettings {
+public final class SettingsCache {
 
     /** The longest delay until a changed setting is noticed. */
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private static final int MAX_PER_QUERY = 1000;
+    private static final VolumeSettings COMPRESSED =
+            VolumeSettings.NONE.with(VolumeSetting.COMPRESSION, VolumeCompression.ZSTD);
 
     /** After this many polls, the volumes that no device asks about any more are forgotten. */
     private static final int POLLS_PER_EXPIRY = 720;
 
     private final MetadataClient client;
     private final Set<VolumeId> unknown = ConcurrentHashMap.newKeySet();
-    private volatile Map<VolumeId, Boolean> current = new ConcurrentHashMap<>();
-    private volatile Map<VolumeId, Boolean> previous = Map.of();
+    private volatile Map<VolumeId, VolumeSettings> current = new ConcurrentHashMap<>();
+    private volatile Map<VolumeId, VolumeSettings> previous = Map.of();
     private long changes;
     private long polls;
 
-    public CompressionSettings(MetadataClient client) {
+    public SettingsCache(MetadataClient client) {
         this.client = client;
     }
 
     /**
-     * Returns a thread-safe test that does not block. It runs {@code pollSoon} when it lacks a
+     * Returns a thread-safe lookup that does not block. It runs {@code pollSoon} when it lacks a
      * current answer.
      */
-    public Predicate<VolumeId> selector(Runnable pollSoon) {
+    public Function<VolumeId, VolumeSettings> lookup(Runnable pollSoon) {
         return volume -> {
-            Boolean known = current.get(volume);
+            VolumeSettings known = current.get(volume);
             if (known == null && unknown.add(volume)) {
                 pollSoon.run();
             }
-            return known != null ? known : previous.getOrDefault(volume, false);
+            return known != null ? known : previous.getOrDefault(volume, VolumeSettings.NONE);
         };
     }
 
@@ -64,16 +70,21 @@ public final class CompressionSettings {
                                     Rejections.expect(
                                             client.ask(new Query.ShowCompression(asked)),
                                             Answer.CompressedVolumes.class))
-                            .orElseGet(() -> new Answer.CompressedVolumes(-1, List.of()));
+                            .orElseGet(
+                                    () -> new Answer.CompressedVolumes(-1, List.of(), List.of()));
             if (answer.changes() != changes
                     || (asked.isEmpty() && ++polls % POLLS_PER_EXPIRY == 0)) {
                 changes = answer.changes();
                 previous = current;
                 current = new ConcurrentHashMap<>();
             }
-            Set<VolumeId> compressed = Set.copyOf(answer.volumes());
+            Map<VolumeId, VolumeSettings> found = new HashMap<>();
+            answer.rows()
+                    .forEach(row -> found.put(row.volume(), VolumeSettings.parse(row.settings())));
+            answer.volumes()
+                    .forEach(volume -> found.merge(volume, COMPRESSED, VolumeSettings::with));
             for (VolumeId volume : asked) {
-                current.put(volume, compressed.contains(volume));
+                current.put(volume, found.getOrDefault(volume, VolumeSettings.NONE));
                 unknown.remove(volume);
             }
         } while (!unknown.isEmpty());

@@ -1,0 +1,134 @@
+package io.ashlar.ops.action.volume;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting.Storage;
+import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.cluster.CoordinatorRefresh;
+import io.ashlar.ops.cluster.MetadataRequests;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Changes any number of a volume's settings, or none. It waits until the coordinator applies a new
+ * policy.
+ */
+public final class VolumeSettingsChange {
+
+    private final MetadataRequests metadata;
+    private final MetadataRequests conditional;
+    private final String volume;
+
+    public VolumeSettingsChange(MetadataRequests metadata, String volume) {
+        this(metadata, metadata, volume);
+    }
+
+    /** Sends the first change through {@code conditional}, which may add a precondition. */
+    public VolumeSettingsChange(
+            MetadataRequests metadata, MetadataRequests conditional, String volume) {
+        this.metadata = metadata;
+        this.conditional = conditional;
+        this.volume = volume;
+    }
+
+    public VolumeView run(VolumeSettings wanted) {
+        VolumeView changed = change(wanted);
+        return wanted.in(Storage.POLICY).isEmpty()
+                ? changed
+                : CoordinatorRefresh.await(metadata, changed);
+    }
+
+    /** Uses a command that earlier versions know, if one is enough. */
+    private VolumeView change(VolumeSettings wanted) {
+        if (wanted.equals(wanted.in(Storage.POLICY))) {
+            return configure(metadata.volume(volume).volume(), wanted);
+        }
+        if (wanted.equals(wanted.in(Storage.LABEL))) {
+            return submit(conditional, labelChange(wanted));
+        }
+        try {
+            return submit(conditional, new Command.ChangeSettings(volume, wanted.toText()));
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                throw e;
+            }
+            VolumeRow row = metadata.volume(volume).volume();
+            VolumeSettings changes =
+                    wanted.differingFrom(VolumeSettings.of(row, metadata.storedSettings(row.id())));
+            if (!changes.equals(wanted)) {
+                return change(changes);
+            }
+            // The client of an API token cannot send the check that precedes the two steps.
+            if (!wanted.in(Storage.TABLE).isEmpty() || !metadata.mayIgnoreSettings()) {
+                throw e;
+            }
+            return inTwoSteps(row, wanted);
+        }
+    }
+
+    /**
+     * For a group of an earlier version. The leader checks the second step before the first is
+     * taken.
+     */
+    private VolumeView inTwoSteps(VolumeRow row, VolumeSettings wanted) {
+        Command labels = labelChange(wanted);
+        try {
+            // No ETag matches, so this changes nothing. The command's own refusal takes precedence.
+            submit(metadata, new Command.IfMatch(volume, List.of(), labels));
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.CONFLICT) {
+                throw e;
+            }
+        }
+        VolumePolicy stored = configure(row, wanted).volume().policy();
+        try {
+            return submit(metadata, labels);
+        } catch (StorageException e) {
+            try {
+                undo(row, stored);
+            } catch (StorageException failed) {
+                e.addSuppressed(failed);
+                throw new StorageException(
+                        e.code(), e.getMessage() + "; the other settings were changed", e);
+            }
+            throw e;
+        }
+    }
+
+    private Command labelChange(VolumeSettings wanted) {
+        VolumeLabels.requireSupport(metadata, wanted.toLabels());
+        return new Command.SetLabels(volume, wanted.toLabels(), Set.of());
+    }
+
+    private VolumeView configure(VolumeRow row, VolumeSettings wanted) {
+        VolumePolicy next = wanted.applyTo(row.policy());
+        VolumeView changed =
+                submit(conditional, new Command.ConfigureVolume(row.id(), row.policy(), next));
+        VolumePolicy stored = changed.volume().policy();
+        if (metadata.mayIgnoreSettings() && !stored.sameMirrorRules(next)) {
+            // An earlier version has applied only the settings that it knows.
+            undo(row, stored);
+            throw rulesIgnored();
+        }
+        return changed;
+    }
+
+    private void undo(VolumeRow before, VolumePolicy stored) {
+        submit(metadata, new Command.ConfigureVolume(before.id(), stored, before.policy()));
+    }
+
+    private static VolumeView submit(MetadataRequests client, Command command) {
+        return client.submit(command, Answer.Volume.class).view();
+    }
+
+    static StorageException rulesIgnored() {
+        return new StorageException(
+                ErrorCode.WRONG_VERSION,
+                "the metadata group runs a version without device classes, strict zones and a minimum number of copies: upgrade it");
+    }
+}
