@@ -4,6 +4,7 @@ import io.ashlar.common.time.Timeouts;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
+import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.RunnerRow;
@@ -95,6 +96,7 @@ public final class JobScheduler {
                 jobs.values().stream()
                         .filter(job -> isDue(job, now, nanos))
                         .filter(job -> !ReplicationRule.pauses(tables, job.volumes()))
+                        .filter(job -> !RewriteRule.areBeingFilled(tables, job.volumes()))
                         .sorted(Comparator.comparingLong(job -> job.state().startedMillis()))
                         .toList();
         backlog = waiting.stream().limit(MAX_BACKLOG).map(JobRow::id).toList();

@@ -6,6 +6,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
+import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
@@ -96,7 +97,8 @@ public final class Schedules {
             if (inFlight.contains(schedule.id())) {
                 continue; // a schedule has one run in flight at a time
             }
-            if (ReplicationRule.pauses(tables, schedule.volumes())) {
+            if (ReplicationRule.pauses(tables, schedule.volumes())
+                    || RewriteRule.areBeingFilled(tables, schedule.volumes())) {
                 continue;
             }
             // Prune first: if snapshots take longer than the period, the schedule is always due.

@@ -31,6 +31,22 @@ public final class RewriteRule {
         return tables.rewrites().get(volume).filter(row -> row.attempt().equals(attempt));
     }
 
+    /**
+     * Whether a restore has created all these volumes, and has not ended. Their schedules wait for
+     * it.
+     */
+    public static boolean areBeingFilled(TablesView tables, List<VolumeId> volumes) {
+        return !volumes.isEmpty()
+                && volumes.stream()
+                        .allMatch(id ->
+                                tables.rewrites()
+                                        .get(id)
+                                        .filter(row ->
+                                                row.progress().undo()
+                                                        == RewriteProgress.Undo.DELETION)
+                                        .isPresent());
+    }
+
     /** Answers a query. */
     public static Answer answer(TablesView tables, Query.ListRewrites q, long nowMillis) {
         return new Answer.Rewrites(

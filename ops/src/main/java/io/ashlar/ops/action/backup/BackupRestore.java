@@ -103,16 +103,14 @@ public final class BackupRestore {
                             restore.inheritance(
                                     backups.settings(backup),
                                     RestoreOptions.toFinish(caller, volume));
-                    RestoreReport report =
-                            restore.holding(
-                                    restore.hold(row.id(), rewrite.volumeName()),
-                                    row.id(),
-                                    rewrite.volumeName(),
-                                    () -> rewrite.finish(row, restore.content, force));
                     if (row.progress().undo() == RewriteProgress.Undo.DELETION) {
-                        inheritance.complete(volume);
+                        rewrite.completeWith(() -> inheritance.complete(volume));
                     }
-                    return report;
+                    return restore.holding(
+                            restore.hold(row.id(), rewrite.volumeName()),
+                            row.id(),
+                            rewrite.volumeName(),
+                            () -> rewrite.finish(row, restore.content, force));
                 });
     }
 
@@ -172,16 +170,19 @@ public final class BackupRestore {
                     "volume '%s' exists, and a restore does not change its compression, device class, strict zones or minimum number of copies: use 'ashlar volume set'"
                             .formatted(name));
         }
+        boolean isNew =
+                continuation.isPresent()
+                        || RepeatableRestore.isRestoring(request.id(), existing.get());
+        if (isNew) {
+            rewrite.completeWith(() -> inheritance(saved, wanted).complete(existing.get()));
+        }
         RestoreReport report =
                 holding(
                         hold(request.id(), name),
                         request.id(),
                         name,
                         () -> rewrite.run(content, request, options));
-        if (continuation.isPresent()
-                || RepeatableRestore.isRestoring(request.id(), existing.get())) {
-            inheritance(saved, wanted).complete(existing.get());
-        } else {
+        if (!isNew) {
             inheritance(saved, wanted).compare(existing.get());
         }
         return report;
@@ -225,6 +226,7 @@ public final class BackupRestore {
             throw e;
         }
         VolumeRewrite rewrite = new VolumeRewrite(cluster, volume, warnings);
+        rewrite.completeWith(() -> inheritance(saved, wanted).complete(volume));
         Runnable deletion =
                 () -> {
                     if (!rewrite.wasTakenOver()) {
@@ -235,7 +237,7 @@ public final class BackupRestore {
         new NewVolumeGuard(volume.name(), deletion, errors)
                 .fill(() ->
                         holding(hold, request.id(), name, () -> rewrite.fill(content, request)));
-        inheritance(saved, wanted).complete(volume);
+
         return report(volume.name(), Optional.empty());
     }
 

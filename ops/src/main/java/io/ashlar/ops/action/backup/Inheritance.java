@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 
 /**
  * Gives a restored volume the I/O limits, labels, schedules, NVMe UUID and delete protection of the
- * saved one, and warns of each that it does not get. This follows the copy, so that no schedule
- * saves a partial volume. Every step can be repeated, and none fails the restore.
+ * saved one, and warns of each that it does not get. This follows the copy, and precedes the end of
+ * the rewrite. Every step can be repeated, and none fails the restore.
  */
 final class Inheritance {
     private final ClusterAccess cluster;

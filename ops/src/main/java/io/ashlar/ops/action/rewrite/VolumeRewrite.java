@@ -72,6 +72,7 @@ public final class VolumeRewrite {
 
     private volatile boolean recorded;
     private boolean filling;
+    private Runnable completion = () -> {};
 
     /** Each step fails if another volume has taken the name of this one. */
     public VolumeRewrite(ClusterAccess cluster, VolumeRow volume, Consumer<String> warnings) {
@@ -97,6 +98,14 @@ public final class VolumeRewrite {
 
     public String volumeName() {
         return name;
+    }
+
+    /**
+     * Adds a step after the copy. The rewrite ends only after it, so an interruption cannot skip
+     * it.
+     */
+    public void completeWith(Runnable step) {
+        completion = step;
     }
 
     /** Returns the volume's rewrite that has not ended, if it has one. */
@@ -283,6 +292,7 @@ public final class VolumeRewrite {
             mixed = true;
             long bytes = content.write(target, previous, start);
             target.flush();
+            completion.run();
             attempt.end(End.FINISHED);
             return new Result(bytes, kept);
         } catch (RuntimeException | OutOfMemoryError e) {
