@@ -215,18 +215,38 @@ public final class BackupRestore {
     RestoreReport toNewVolume(
             String name, RewriteRequest request, long minimumBytes, RestoreOptions wanted) {
         Backups.Original saved = backups.settings(backup);
+        RestoredVolumeCreation creation =
+                new RestoredVolumeCreation(cluster, backup, saved, wanted, warnings);
+        while (true) {
+            try {
+                return createAndFill(
+                        name,
+                        request,
+                        () -> creation.run(name, Math.max(minimumBytes, backup.size())),
+                        inheritance(saved, wanted));
+            } catch (StorageException e) {
+                if (!creation.relaxAfter(e) || cluster.findVolume(name).isPresent()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private RestoreReport createAndFill(
+            String name,
+            RewriteRequest request,
+            Supplier<VolumeRow> creation,
+            Inheritance inheritance) {
         BackupHold hold = hold(request.id(), name);
         VolumeRow volume;
         try {
-            volume =
-                    new RestoredVolumeCreation(cluster, backup, saved, wanted, warnings)
-                            .run(name, Math.max(minimumBytes, backup.size()));
+            volume = creation.get();
         } catch (RuntimeException e) {
             hold.release();
             throw e;
         }
         VolumeRewrite rewrite = new VolumeRewrite(cluster, volume, warnings);
-        rewrite.completeWith(() -> inheritance(saved, wanted).complete(volume));
+        rewrite.completeWith(() -> inheritance.complete(volume));
         Runnable deletion =
                 () -> {
                     if (!rewrite.wasTakenOver()) {

@@ -25,13 +25,20 @@ import java.util.stream.Stream;
  */
 final class RestoredVolumeCreation {
     private static final Set<ErrorCode> UNSUITABLE =
-            Set.of(ErrorCode.UNPLACEABLE, ErrorCode.NO_SPACE, ErrorCode.WRONG_VERSION);
+            Set.of(
+                    ErrorCode.UNPLACEABLE,
+                    ErrorCode.NO_SPACE,
+                    ErrorCode.OVER_QUOTA,
+                    ErrorCode.WRONG_VERSION);
 
     private final MetadataRequests cluster;
     private final Backup backup;
     private final Backups.Original saved;
     private final RestoreOptions options;
     private final Consumer<String> warnings;
+
+    /** Why each of the policies that were tried is unsuitable. */
+    private final List<String> refusals = new ArrayList<>();
 
     RestoredVolumeCreation(
             MetadataRequests cluster,
@@ -54,7 +61,6 @@ final class RestoredVolumeCreation {
                     "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
                             .formatted(backup.volume()));
         }
-        List<String> refusals = new ArrayList<>();
         while (true) {
             try {
                 VolumeRow volume = create(name, sizeBytes, policies.get(refusals.size()));
@@ -78,6 +84,26 @@ final class RestoredVolumeCreation {
                 }
             }
         }
+    }
+
+    /**
+     * Prepares another {@link #run} after the data did not fit the created volume. Returns false if
+     * no policy is left that has fewer mirrors or more devices to choose from.
+     */
+    boolean relaxAfter(StorageException failure) {
+        List<VolumePolicy> policies = policies();
+        if (failure.code() != ErrorCode.NO_SPACE || refusals.size() == policies.size()) {
+            return false;
+        }
+        VolumePolicy failed = policies.get(refusals.size());
+        for (VolumePolicy next : policies.subList(refusals.size(), policies.size())) {
+            if (next.mirrors() < failed.mirrors()
+                    || !next.withMinCopies(failed.minCopies()).sameMirrorRules(failed)) {
+                return true;
+            }
+            refusals.add(String.valueOf(failure.getMessage()));
+        }
+        return false;
     }
 
     /**
