@@ -241,10 +241,11 @@ class PagesTest {
                 .toArray(String[]::new);
     }
 
-    /** An option named without a command must belong to a command or a script in {@code ops}. */
+    /** An option named without a command must belong to a command or a script. */
     @Test
     void optionsNamedWithoutACommandExist() throws IOException {
         StringBuilder known = new StringBuilder(OptionsPage.text());
+        known.append(Files.readString(ROOT.resolve(".ci/release")));
         try (Stream<Path> programs = Files.walk(ROOT.resolve("ops"), 2)) {
             for (Path program : programs.filter(Files::isExecutable).toList()) {
                 if (Files.isRegularFile(program)) {
