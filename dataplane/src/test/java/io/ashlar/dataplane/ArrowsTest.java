@@ -9,6 +9,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
+import com.tngtech.archunit.lang.syntax.elements.ClassesThat;
 import io.ashlar.dataplane.store.StoreArrows;
 
 /** Enforces the dependency rules between packages, and that the state machines stay pure. */
@@ -24,11 +26,7 @@ final class ArrowsTest {
 
     @ArchTest
     static final ArchRule THE_STATE_MACHINES_ARE_PURE =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(PURE)
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf(PURE)
                     .resideInAnyPackage(
                             "io.netty..",
                             "org.apache.ratis..",
@@ -57,11 +55,7 @@ final class ArrowsTest {
 
     @ArchTest
     static final ArchRule THE_STATE_MACHINES_DO_NOT_DEPEND_ON_THEIR_CALLERS =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(PURE)
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf(PURE)
                     .resideInAnyPackage(
                             ROOT + "lease..",
                             ROOT + "shard..",
@@ -75,11 +69,7 @@ final class ArrowsTest {
 
     @ArchTest
     static final ArchRule LEASES_DO_IO_ONLY_THROUGH_THEIR_PORT =
-            noClasses()
-                    .that()
-                    .resideInAPackage(ROOT + "lease..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf(ROOT + "lease..")
                     .resideInAnyPackage(
                             ROOT + "shard..",
                             ROOT + "net..",
@@ -94,11 +84,7 @@ final class ArrowsTest {
 
     @ArchTest
     static final ArchRule A_FRONT_END_DEPENDS_ONLY_ON_VOLUMES =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(ROOT + "front..", ROOT + "nbd..", ROOT + "nvme..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf(ROOT + "front..", ROOT + "nbd..", ROOT + "nvme..")
                     .resideInAnyPackage(
                             ROOT + "coordinator..",
                             ROOT + "mirror..",
@@ -112,20 +98,11 @@ final class ArrowsTest {
 
     @ArchTest
     static final ArchRule NVME_AND_THE_SHARED_PARTS_DO_NOT_DEPEND_ON_NBD =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(ROOT + "front..", ROOT + "nvme..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage(ROOT + "nbd..");
+            noDependenciesOf(ROOT + "front..", ROOT + "nvme..").resideInAPackage(ROOT + "nbd..");
 
     @ArchTest
     static final ArchRule THE_PROTOCOLS_KNOW_NO_CONNECTION =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(ROOT + "nbd.protocol..", ROOT + "nvme.protocol..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf(ROOT + "nbd.protocol..", ROOT + "nvme.protocol..")
                     .resideInAnyPackage(
                             ROOT + "nbd",
                             ROOT + "nvme",
@@ -137,11 +114,7 @@ final class ArrowsTest {
 
     @ArchTest
     static final ArchRule THE_STORE_DOES_NOT_DEPEND_ON_THE_NETWORK =
-            noClasses()
-                    .that()
-                    .resideInAPackage(ROOT + "store..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf(ROOT + "store..")
                     .resideInAnyPackage(
                             "io.netty..",
                             ROOT + "net..",
@@ -185,4 +158,8 @@ final class ArrowsTest {
             slices().matching(ROOT + "(**)").should().beFreeOfCycles();
 
     @ArchTest static final ArchTests STORE = ArchTests.in(StoreArrows.class);
+
+    private static ClassesThat<ClassesShouldConjunction> noDependenciesOf(String... packages) {
+        return noClasses().that().resideInAnyPackage(packages).should().dependOnClassesThat();
+    }
 }

@@ -10,6 +10,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
+import com.tngtech.archunit.lang.syntax.elements.ClassesThat;
 import io.ashlar.metadata.catalog.CatalogArrows;
 import io.ashlar.metadata.raft.RaftArrows;
 import java.time.Clock;
@@ -38,11 +40,7 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule pureCodeHasNoLibraryNetworkThreadOrFile =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(PURE)
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf(PURE)
                     .resideInAnyPackage(
                             "org.apache.ratis..",
                             "org.rocksdb..",
@@ -101,11 +99,7 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule whatOthersSeeKnowsNothingBehindIt =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage("..metadata.model..", "..metadata.api..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("..metadata.model..", "..metadata.api..")
                     .resideInAnyPackage(
                             "..metadata.event..",
                             "..metadata.catalog..",
@@ -116,22 +110,13 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule thePureCoreKnowsNoShell =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(
-                            "..metadata.event..", "..metadata.catalog..", "..metadata.table..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("..metadata.event..", "..metadata.catalog..", "..metadata.table..")
                     .resideInAnyPackage(
                             "..metadata.codec..", "..metadata.store..", "..metadata.raft..");
 
     @ArchTest
     static final ArchRule theStoreDoesNotKnowRaft =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage("..metadata.store..", "..metadata.codec..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("..metadata.store..", "..metadata.codec..")
                     .resideInAPackage("..metadata.raft..");
 
     @ArchTest
@@ -141,4 +126,8 @@ class ArrowsTest {
     @ArchTest static final ArchTests catalog = ArchTests.in(CatalogArrows.class);
 
     @ArchTest static final ArchTests raft = ArchTests.in(RaftArrows.class);
+
+    private static ClassesThat<ClassesShouldConjunction> noDependenciesOf(String... packages) {
+        return noClasses().that().resideInAnyPackage(packages).should().dependOnClassesThat();
+    }
 }

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
+import com.tngtech.archunit.lang.syntax.elements.ClassesThat;
 import java.time.ZoneId;
 
 /** Enforces the dependency order of packages, above all: ops, dataplane, metadata.api, common. */
@@ -39,11 +41,7 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule metadataKnowsNoDataPlane =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage("io.ashlar.metadata..", "io.ashlar.common..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.metadata..", "io.ashlar.common..")
                     .resideInAPackage("io.ashlar.dataplane..");
 
     @ArchTest
@@ -57,20 +55,11 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule commonKnowsNoMetadata =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.common..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage("io.ashlar.metadata..");
+            noDependenciesOf("io.ashlar.common..").resideInAPackage("io.ashlar.metadata..");
 
     @ArchTest
     static final ArchRule dataPlaneSeesTheMetadataApiOnly =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.dataplane..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.dataplane..")
                     .resideInAnyPackage(
                             "io.ashlar.metadata.catalog..",
                             "io.ashlar.metadata.table..",
@@ -80,11 +69,7 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule commandsAndReportsNeedTheMetadataApiOnly =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.ops.report..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.ops.report..")
                     .resideInAnyPackage(
                             "io.ashlar.metadata.raft..",
                             "io.ashlar.metadata.store..",
@@ -94,20 +79,12 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule theInitiatorSharesNoCodeWithTheTarget =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.ops.nvmeclient..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.ops.nvmeclient..")
                     .resideInAPackage("io.ashlar.dataplane..");
 
     @ArchTest
     static final ArchRule actionsKnowNoneOfTheirCallers =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.ops.action..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.ops.action..")
                     .resideInAnyPackage(
                             "picocli..",
                             "io.ashlar.ops.cli..",
@@ -117,11 +94,7 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule actionsNeitherPrintNorFormat =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.ops.action..")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.ops.action..")
                     .haveNameMatching(
                             "java\\.io\\.(Console|PrintWriter|PrintStream)|.*\\.(Json|JsonPages|TextTable)");
 
@@ -155,29 +128,16 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule commandLineSubpackagesKnowNoCommands =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.ops.cli.*")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage("io.ashlar.ops.cli");
+            noDependenciesOf("io.ashlar.ops.cli.*").resideInAPackage("io.ashlar.ops.cli");
 
     @ArchTest
     static final ArchRule sessionAndConfigKnowNoImages =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage("io.ashlar.ops.cli.session", "io.ashlar.ops.cli.config")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.ops.cli.session", "io.ashlar.ops.cli.config")
                     .resideInAPackage("io.ashlar.ops.cli.image");
 
     @ArchTest
     static final ArchRule sessionKnowsNoConfigFiles =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.ops.cli.session")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.ops.cli.session")
                     .resideInAPackage("io.ashlar.ops.cli.config");
 
     @ArchTest
@@ -186,10 +146,10 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule theNodeServiceKnowsNoControllerOrClaims =
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.ashlar.ops.csi.node")
-                    .should()
-                    .dependOnClassesThat()
+            noDependenciesOf("io.ashlar.ops.csi.node")
                     .resideInAnyPackage("io.ashlar.ops.csi.controller", "io.ashlar.ops.csi.claim");
+
+    private static ClassesThat<ClassesShouldConjunction> noDependenciesOf(String... packages) {
+        return noClasses().that().resideInAnyPackage(packages).should().dependOnClassesThat();
+    }
 }

@@ -7,14 +7,10 @@ import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.lease.ControlPlane;
-import io.ashlar.dataplane.lease.CopyShare;
-import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToPeer;
@@ -38,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -69,13 +64,7 @@ final class CutOffTest implements ControlPlane {
             new Shard(
                     0,
                     loops.next(),
-                    new Local(
-                            new ClusterId(new UUID(1, 2)),
-                            new ServerId("here"),
-                            7,
-                            TIMING,
-                            new CopyShare(1 << 30),
-                            keys),
+                    OneMirrorVolume.local(TIMING, keys),
                     new Devices(List.of()),
                     (server, index, loop, handler) -> {
                         dialled.add(index);

@@ -3,11 +3,8 @@ package io.ashlar.dataplane.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.lease.CopyShare;
-import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.Timing;
@@ -24,7 +21,6 @@ import io.netty.channel.EventLoopGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** Checks when a shard closes its link to another server. */
 @Timeout(60)
 final class IdleLinksTest {
+
     private static final ServerId OTHER = OneMirrorVolume.OTHER;
 
     private final List<LinkHandler<ToPeer, FromPeer>> dials = new ArrayList<>();
@@ -43,13 +40,7 @@ final class IdleLinksTest {
             new Shard(
                     0,
                     loops.next(),
-                    new Local(
-                            new ClusterId(new UUID(1, 2)),
-                            new ServerId("here"),
-                            7,
-                            Timing.DEFAULT,
-                            new CopyShare(1 << 30),
-                            MasterKeys.NONE),
+                    OneMirrorVolume.local(Timing.DEFAULT, MasterKeys.NONE),
                     new Devices(List.of()),
                     this::dial,
                     new GrantsLeases(),

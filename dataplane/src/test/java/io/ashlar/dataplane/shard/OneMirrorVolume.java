@@ -1,11 +1,16 @@
 package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.lease.CopyShare;
+import io.ashlar.dataplane.lease.Local;
+import io.ashlar.dataplane.message.Timing;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
@@ -50,5 +55,11 @@ final class OneMirrorVolume {
                 new ServerRow(OTHER, new UUID(5, 6), "z", nowhere, nowhere, otherState, 8, false);
         return new VolumeView(
                 volume, List.of(extent), Map.of(mirror, location), Map.of(OTHER, other));
+    }
+
+    /** Returns the server that coordinates it. */
+    static Local local(Timing timing, MasterKeys keys) {
+        ClusterId cluster = new ClusterId(new UUID(1, 2));
+        return new Local(cluster, new ServerId("here"), 7, timing, new CopyShare(1 << 30), keys);
     }
 }

@@ -3,16 +3,11 @@ package io.ashlar.dataplane.shard;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.ServerId;
-import io.ashlar.dataplane.lease.CopyShare;
-import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,13 +26,8 @@ final class PausedShardTest {
                 new Shard(
                         0,
                         loops.next(),
-                        new Local(
-                                new ClusterId(new UUID(1, 2)),
-                                new ServerId("here"),
-                                7,
-                                Timing.of(second, second, second, second),
-                                new CopyShare(1 << 30),
-                                MasterKeys.NONE),
+                        OneMirrorVolume.local(
+                                Timing.of(second, second, second, second), MasterKeys.NONE),
                         new Devices(List.of()),
                         (server, index, loop, handler) -> () -> {},
                         new SilentControlPlane(),

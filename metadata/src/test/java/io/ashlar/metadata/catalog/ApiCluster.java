@@ -28,9 +28,7 @@ import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /** A catalog with three servers and a manual clock, for the tests of tokens and renaming. */
@@ -63,13 +61,7 @@ final class ApiCluster {
 
     /** Plans a command without applying it. */
     Event plan(Command command) {
-        GroupState group =
-                new GroupState(
-                        List.of(),
-                        "",
-                        0,
-                        Duration.ZERO,
-                        new Observed(Cluster.able(tables), Set.of(), Map.of(), Map.of(), now));
+        GroupState group = Cluster.leader(Cluster.able(tables), now);
         return assertInstanceOf(Plan.Proposed.class, Planner.plan(tables, group, command)).event();
     }
 
@@ -119,8 +111,7 @@ final class ApiCluster {
     }
 
     static Command planSnapshot(String volume, String name) {
-        return new Command.PlanSnapshots(
-                UUID.randomUUID(), List.of(new Command.WantedSnapshot(volume, name)), 0);
+        return Cluster.planSnapshot(UUID.randomUUID(), volume, name, 0);
     }
 
     /** Takes the snapshot "s". */

@@ -63,11 +63,9 @@ class ChronicleTest {
         catalog.submit(first);
         catalog.submit(new Command.ReportDevice(server(2), device(2), true));
         catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.Activate(extent.id(), 1, 1, extent.mirrors(), 1, false),
-                                new Command.RemoveMember(
-                                        extent.id(), 1, 2, extent.mirrors().get(1)))));
+                Cluster.changeMembers(
+                        new Command.Activate(extent.id(), 1, 1, extent.mirrors(), 1, false),
+                        new Command.RemoveMember(extent.id(), 1, 2, extent.mirrors().get(1))));
         catalog.submit(new Command.ExpireServer(server(1), 1));
         catalog.submit(new Command.AcquireLease(extent.volume(), holder(2, 1), false));
         catalog.submit(register(1, 2));

@@ -73,11 +73,7 @@ class ClonesTest {
     }
 
     private SnapshotRow plan(String volume, String name) {
-        Command plan =
-                new Command.PlanSnapshots(
-                        new UUID(0xA, ++requests),
-                        List.of(new Command.WantedSnapshot(volume, name)),
-                        0);
+        Command plan = Cluster.planSnapshot(new UUID(0xA, ++requests), volume, name, 0);
         return assertInstanceOf(Answer.Snapshots.class, catalog.submit(plan))
                 .snapshots()
                 .getFirst();
@@ -172,10 +168,9 @@ class ClonesTest {
         ExtentId extent = test.extents().getFirst();
         List<MirrorId> mirrors = catalog.tables().extents().get(extent).orElseThrow().mirrors();
         catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.Activate(
-                                        extent, epoch, 1, List.of(mirrors.getFirst()), 1, false))));
+                Cluster.changeMembers(
+                        new Command.Activate(
+                                extent, epoch, 1, List.of(mirrors.getFirst()), 1, false)));
         assertEquals(ErrorCode.CONFLICT, refused(new Command.OriginCopied(test.id(), epoch)));
     }
 
@@ -418,13 +413,12 @@ class ClonesTest {
 
         ExtentRow extent = view(catalog.ask(new Query.ReadVolume(db))).extents().getFirst();
         catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.RemoveMember(
-                                        extent.id(),
-                                        acquire(db),
-                                        extent.setVersion(),
-                                        extent.mirrors().getFirst()))));
+                Cluster.changeMembers(
+                        new Command.RemoveMember(
+                                extent.id(),
+                                acquire(db),
+                                extent.setVersion(),
+                                extent.mirrors().getFirst())));
 
         assertEquals(1, status().volumesDegraded());
         assertEquals(
@@ -480,11 +474,7 @@ class ClonesTest {
         assertEquals(ErrorCode.NOT_FOUND, refused(keepingSnapshots("db")));
         assertEquals(
                 ErrorCode.NOT_FOUND,
-                refused(
-                        new Command.PlanSnapshots(
-                                new UUID(0xA, 99),
-                                List.of(new Command.WantedSnapshot("db", "late")),
-                                0)));
+                refused(Cluster.planSnapshot(new UUID(0xA, 99), "db", "late", 0)));
         assertEquals(ErrorCode.ALREADY_EXISTS, refused(clone("db", "monday", "db", 0)));
 
         cloned("db", "monday", "restored");

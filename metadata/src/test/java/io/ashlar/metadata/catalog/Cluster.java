@@ -20,8 +20,10 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /** Builds commands for a small test cluster, with ids derived from small numbers. */
@@ -113,5 +115,19 @@ public final class Cluster {
         Answer.Rejected refusal = assertInstanceOf(Answer.Rejected.class, answer);
         assertEquals(code, refusal.code(), refusal::message);
         assertTrue(refusal.message().contains(reason), refusal::message);
+    }
+
+    /** Returns the state of a leader without peers that has these reports. */
+    public static GroupState leader(Map<ServerId, ServerReport> reports, long nowMillis) {
+        Observed observed = new Observed(reports, Set.of(), Map.of(), Map.of(), nowMillis);
+        return new GroupState(List.of(), "", 0, Duration.ZERO, observed);
+    }
+
+    public static Command.PlanSnapshots planSnapshot(UUID id, String volume, String name, long at) {
+        return new Command.PlanSnapshots(id, List.of(new Command.WantedSnapshot(volume, name)), at);
+    }
+
+    public static Command.ChangeMembers changeMembers(Command.MemberChange... changes) {
+        return new Command.ChangeMembers(List.of(changes));
     }
 }

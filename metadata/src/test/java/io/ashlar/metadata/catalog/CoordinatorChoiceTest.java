@@ -30,6 +30,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class CoordinatorChoiceTest {
+
     private final Catalog catalog = catalog(3);
 
     private List<ServerRow> servers() {
@@ -136,10 +137,8 @@ class CoordinatorChoiceTest {
                             .findFirst()
                             .orElseThrow();
             catalog.submit(
-                    new Command.ChangeMembers(
-                            List.of(
-                                    new Command.RemoveMember(
-                                            stale.extent(), 1, 1, stale.mirror()))));
+                    Cluster.changeMembers(
+                            new Command.RemoveMember(stale.extent(), 1, 1, stale.mirror())));
             catalog.submit(new Command.ReleaseLease(view.volume().id(), holder(1, 1), 1));
         }
         assertEquals(60, work(1) + work(2));

@@ -41,9 +41,7 @@ class CoordinatorWorkTest {
                         .map(LocationRow::mirror)
                         .findFirst()
                         .orElseThrow();
-        catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(new Command.RemoveMember(extent.id(), 1, 1, mirror))));
+        catalog.submit(Cluster.changeMembers(new Command.RemoveMember(extent.id(), 1, 1, mirror)));
     }
 
     private List<VolumeId> neglected(ServerId server) {

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a volume with mirrors on servers 1 and 2 of three. Server 1 coordinates it. */
 class CopyWatchTest {
+
     private static final long LIMIT = StalledCopy.LIMIT.toNanos();
     private static final MirrorId STALE = new MirrorId(2);
 
@@ -159,20 +160,18 @@ class CopyWatchTest {
         for (ExtentId id : large.extents()) {
             ExtentRow row = catalog.tables().extents().get(id).orElseThrow();
             catalog.submit(
-                    new Command.ChangeMembers(
-                            List.of(
-                                    new Command.RemoveMember(
-                                            id, 1, row.setVersion(), row.mirrors().getLast()))));
+                    Cluster.changeMembers(
+                            new Command.RemoveMember(
+                                    id, 1, row.setVersion(), row.mirrors().getLast())));
         }
         stalledAt(0);
         stalledAt(0);
         for (ExtentId id : large.extents().subList(0, 299)) {
             ExtentRow row = catalog.tables().extents().get(id).orElseThrow();
             catalog.submit(
-                    new Command.ChangeMembers(
-                            List.of(
-                                    new Command.AddMember(
-                                            id, 1, row.setVersion(), row.mirrors().getLast()))));
+                    Cluster.changeMembers(
+                            new Command.AddMember(
+                                    id, 1, row.setVersion(), row.mirrors().getLast())));
         }
         stalledAt(0);
 
@@ -181,9 +180,7 @@ class CopyWatchTest {
 
     @Test
     void aFlattenWithoutACoordinatorIsReportedUntilItAdvances() {
-        Command plan =
-                new Command.PlanSnapshots(
-                        new UUID(1, 1), List.of(new Command.WantedSnapshot("db", "monday")), 0);
+        Command plan = Cluster.planSnapshot(new UUID(1, 1), "db", "monday", 0);
         SnapshotRow snapshot = ((Answer.Snapshots) catalog.submit(plan)).snapshots().getFirst();
         catalog.submit(
                 new Command.SnapshotTaken(volume.id(), snapshot.id(), 1, cuts(volume, 1, 7)));

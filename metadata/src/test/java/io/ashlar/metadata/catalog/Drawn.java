@@ -149,14 +149,7 @@ public final class Drawn {
     }
 
     private Optional<Event> plan(Command command, long nowMillis) {
-        GroupState group =
-                new GroupState(
-                        List.of(),
-                        "",
-                        0,
-                        Duration.ZERO,
-                        new Observed(
-                                Cluster.able(tables), Set.of(), Map.of(), Map.of(), nowMillis));
+        GroupState group = Cluster.leader(Cluster.able(tables), nowMillis);
         return switch (Planner.plan(tables, group, command)) {
             case Plan.Proposed(Event event) -> Optional.of(event);
             case Plan.Answered _ -> Optional.empty();

@@ -58,6 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Restore drills in the tables: when they are due, and the life of their temporary volumes. */
 class DrillsTest {
+
     private static final Answer DONE = new Answer.Done();
     private static final long CAPACITY = 100 * GIB;
     private static final Optional<Period> WEEKLY = Optional.of(Period.parse("7d"));
@@ -342,10 +343,7 @@ class DrillsTest {
                         new Command.SetLabels(name, Map.of("tier", "gold"), Set.of()),
                         new Command.PublishVolume(name, "host", false, false),
                         new Command.SetSchedule(List.of(name), Period.parse("1h"), 0, 1),
-                        new Command.PlanSnapshots(
-                                UUID.randomUUID(),
-                                List.of(new Command.WantedSnapshot(name, "s")),
-                                now))) {
+                        Cluster.planSnapshot(UUID.randomUUID(), name, "s", now))) {
             refused(ErrorCode.NOT_FOUND, command);
         }
         assertEquals(

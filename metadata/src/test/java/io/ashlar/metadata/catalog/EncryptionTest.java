@@ -119,11 +119,7 @@ class EncryptionTest {
     void aCloneHasTheKeyOfItsOrigin() {
         VolumeId secret = Cluster.view(create("secret", encrypted(OLD))).volume().id();
         acquire(secret, 2);
-        catalog.submit(
-                new Command.PlanSnapshots(
-                        new UUID(4, 4),
-                        List.of(new Command.WantedSnapshot("secret", "monday")),
-                        1));
+        catalog.submit(Cluster.planSnapshot(new UUID(4, 4), "secret", "monday", 1));
         VolumeView view = Cluster.view(catalog.ask(new Query.ShowVolume("secret")));
         catalog.submit(
                 new Command.SnapshotTaken(
@@ -146,10 +142,8 @@ class EncryptionTest {
         ExtentRow extent = view.extents().getFirst();
         acquire(secret, 2);
         catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.RemoveMember(
-                                        extent.id(), 1, 1, extent.mirrors().getFirst()))));
+                Cluster.changeMembers(
+                        new Command.RemoveMember(extent.id(), 1, 1, extent.mirrors().getFirst())));
         catalog.submit(new Command.ReleaseLease(secret, holder(2, 1), 1));
         catalog.submit(Cluster.register(4, 1));
         hear(2, Set.of());

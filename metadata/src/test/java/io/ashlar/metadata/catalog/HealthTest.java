@@ -157,12 +157,7 @@ class HealthTest {
 
     private VolumeView cloneOf(VolumeView parent, String name, int mirrors) {
         VolumeRow row = parent.volume();
-        Answer planned =
-                submit(
-                        new Command.PlanSnapshots(
-                                UUID.randomUUID(),
-                                List.of(new Command.WantedSnapshot(row.name(), "s")),
-                                0));
+        Answer planned = submit(Cluster.planSnapshot(UUID.randomUUID(), row.name(), "s", 0));
         submit(new Command.AcquireLease(row.id(), holder(1, 1), false));
         submit(
                 new Command.SnapshotTaken(
@@ -424,10 +419,9 @@ class HealthTest {
                             .sorted()
                             .toList();
             submit(
-                    new Command.ChangeMembers(
-                            List.of(
-                                    new Command.Activate(
-                                            extent.id(), 1, extent.setVersion(), kept, 1, false))));
+                    Cluster.changeMembers(
+                            new Command.Activate(
+                                    extent.id(), 1, extent.setVersion(), kept, 1, false)));
         }
 
         assertEquals(
@@ -583,15 +577,14 @@ class HealthTest {
                 (Answer.LeaseGranted) submit(new Command.AcquireLease(id, holder(1, 1), false));
         for (ExtentRow row : grant.view().extents()) {
             submit(
-                    new Command.ChangeMembers(
-                            List.of(
-                                    new Command.Activate(
-                                            row.id(),
-                                            grant.epoch(),
-                                            row.setVersion(),
-                                            row.inSync(),
-                                            firstSeq,
-                                            row.overridden()))));
+                    Cluster.changeMembers(
+                            new Command.Activate(
+                                    row.id(),
+                                    grant.epoch(),
+                                    row.setVersion(),
+                                    row.inSync(),
+                                    firstSeq,
+                                    row.overridden())));
         }
         submit(new Command.ReleaseLease(id, holder(1, 1), grant.epoch()));
     }

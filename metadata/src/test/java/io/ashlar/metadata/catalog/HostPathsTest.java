@@ -153,13 +153,7 @@ class HostPathsTest {
     }
 
     private GroupState group() {
-        return new GroupState(
-                List.of(),
-                "",
-                0,
-                Duration.ZERO,
-                new Observed(
-                        leader.reports(catalog.tables()), Set.of(), Map.of(), Map.of(), millis));
+        return Cluster.leader(leader.reports(catalog.tables()), millis);
     }
 
     private Answer ask(Query query) {

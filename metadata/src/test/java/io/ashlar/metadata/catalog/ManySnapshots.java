@@ -84,11 +84,7 @@ final class ManySnapshots {
     }
 
     SnapshotRow take(String volume, String name) {
-        Command plan =
-                new Command.PlanSnapshots(
-                        new UUID(0xA, ++requests),
-                        List.of(new Command.WantedSnapshot(volume, name)),
-                        1);
+        Command plan = Cluster.planSnapshot(new UUID(0xA, ++requests), volume, name, 1);
         SnapshotRow row = ((Answer.Snapshots) submit(plan)).snapshots().getFirst();
         submit(
                 new Command.SnapshotTaken(

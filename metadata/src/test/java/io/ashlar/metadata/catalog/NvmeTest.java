@@ -125,9 +125,7 @@ class NvmeTest {
     }
 
     private SnapshotId planSnapshot(String volume) {
-        Command plan =
-                new Command.PlanSnapshots(
-                        UUID.randomUUID(), List.of(new Command.WantedSnapshot(volume, "s")), 0);
+        Command plan = Cluster.planSnapshot(UUID.randomUUID(), volume, "s", 0);
         return ((Answer.Snapshots) accepted(plan)).snapshots().getFirst().id();
     }
 

@@ -99,8 +99,7 @@ final class PairCommands {
     private void onVolume(VolumeRow volume) {
         VolumeId id = volume.id();
         String name = volume.name();
-        Command snapshot =
-                new Command.PlanSnapshots(ID, List.of(new Command.WantedSnapshot(name, "new")), 0);
+        Command snapshot = Cluster.planSnapshot(ID, name, "new", 0);
         add(
                 snapshot,
                 withToken(snapshot),
@@ -198,10 +197,9 @@ final class PairCommands {
                 new Command.RecordFlushes(List.of(new ExtentFlush(extent.id(), epoch, flushed))),
                 new Command.RecordIdleExtents(
                         cluster.process(1), List.of(new ExtentFlush(extent.id(), epoch, flushed))),
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.RemoveMember(
-                                        extent.id(), epoch, version, extent.inSync().getLast()))),
+                Cluster.changeMembers(
+                        new Command.RemoveMember(
+                                extent.id(), epoch, version, extent.inSync().getLast())),
                 new Command.PlanMirrors(
                         extent.id(),
                         extent.planVersion(),
@@ -214,8 +212,7 @@ final class PairCommands {
                 new Command.RelistMirror(
                         cluster.process(3), new UnlistedMirror(last, id, extent.id(), device(3))),
                 // These two come from a deposed coordinator.
-                new Command.ChangeMembers(
-                        List.of(new Command.AddMember(extent.id(), epoch - 1, version, last))),
+                Cluster.changeMembers(new Command.AddMember(extent.id(), epoch - 1, version, last)),
                 new Command.OriginCopied(id, epoch - 1));
         cluster.mirrorOn(id, 2)
                 .ifPresent(mirror ->

@@ -179,12 +179,10 @@ final class PairWorkers {
                 cluster.snapshots(row.volume()).stream()
                                 .anyMatch(s -> s.name().equals(row.previous()))
                         ? update(row, RewriteProgress.Phase.WRITING, 0, List.of(PairStorage.WORK))
-                        : new Command.PlanSnapshots(
+                        : Cluster.planSnapshot(
                                 cluster.newId(),
-                                List.of(
-                                        new Command.WantedSnapshot(
-                                                cluster.volume(row.volume()).name(),
-                                                row.previous())),
+                                cluster.volume(row.volume()).name(),
+                                row.previous(),
                                 cluster.millis);
         if (cluster.submit(next) instanceof Answer.Rejected why
                 && why.code() != ErrorCode.UNAVAILABLE) {

@@ -91,13 +91,12 @@ class PolicyTest {
         look();
         assertEquals(3, extent().mirrors().size());
         catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.AddMember(
-                                        extent().id(),
-                                        1,
-                                        extent().setVersion(),
-                                        extent().mirrors().getLast()))));
+                Cluster.changeMembers(
+                        new Command.AddMember(
+                                extent().id(),
+                                1,
+                                extent().setVersion(),
+                                extent().mirrors().getLast())));
         configure(new VolumePolicy(1, 1));
         look();
         assertEquals(2, extent().retiring().size());

@@ -155,10 +155,8 @@ class ReachabilityTest {
                         .findFirst()
                         .orElseThrow();
         catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.RemoveMember(
-                                        extent.id(), 1, extent.setVersion(), lost))));
+                Cluster.changeMembers(
+                        new Command.RemoveMember(extent.id(), 1, extent.setVersion(), lost)));
         catalog.submit(new Command.ReleaseLease(db.volume().id(), Cluster.holder(1, 1), 1));
         assertEquals(1, neglected(1) + neglected(2));
 

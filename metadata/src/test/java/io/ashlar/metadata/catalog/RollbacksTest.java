@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how the tables record flushed positions and rolled-back mirrors. */
 final class RollbacksTest {
+
     private final Catalog catalog = Cluster.catalog(2);
     private final VolumeView created =
             Cluster.view(catalog.submit(Cluster.createVolume("v", Cluster.GIB, 2)));
@@ -34,10 +35,8 @@ final class RollbacksTest {
         catalog.submit(
                 new Command.AcquireLease(created.volume().id(), Cluster.holder(2, 1), false));
         catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.Activate(
-                                        row().id(), 1, 1, row().mirrors(), 1, false))));
+                Cluster.changeMembers(
+                        new Command.Activate(row().id(), 1, 1, row().mirrors(), 1, false)));
     }
 
     @Test
@@ -66,13 +65,12 @@ final class RollbacksTest {
     void aReportFromBeforeAChangeOfTheSetIsIgnored() {
         List<InSyncMirror> listed = members(1);
         catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.RemoveMember(
-                                        row().id(),
-                                        1,
-                                        row().setVersion(),
-                                        members(2).getFirst().mirror()))));
+                Cluster.changeMembers(
+                        new Command.RemoveMember(
+                                row().id(),
+                                1,
+                                row().setVersion(),
+                                members(2).getFirst().mirror())));
         catalog.submit(new Command.ReportRollback(Cluster.holder(1, 1), Cluster.device(1), listed));
         assertEquals(List.of(), row().rolledBack());
     }

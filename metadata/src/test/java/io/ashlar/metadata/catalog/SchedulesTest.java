@@ -128,9 +128,7 @@ class SchedulesTest {
     @Test
     void takesSnapshotsEveryPeriodAndKeepsTheConfiguredNumber() {
         scheduled("data", 2);
-        catalog.submit(
-                new Command.PlanSnapshots(
-                        new UUID(1, 1), List.of(new Command.WantedSnapshot("data", "mine")), 0));
+        catalog.submit(Cluster.planSnapshot(new UUID(1, 1), "data", "mine", 0));
         takeAll();
         pass("2026-12-23T13:50:00Z"); // the first snapshot is immediate
         pass("2026-12-23T13:59:59Z");
@@ -261,9 +259,7 @@ class SchedulesTest {
     /** An interrupted command cannot cancel the snapshot that it planned. */
     @Test
     void oneThatWasAskedForByHandIsNotTakenDaysLater() {
-        catalog.submit(
-                new Command.PlanSnapshots(
-                        new UUID(1, 2), List.of(new Command.WantedSnapshot("data", "s")), 0));
+        catalog.submit(Cluster.planSnapshot(new UUID(1, 2), "data", "s", 0));
         long noon = Instant.parse("2026-12-23T12:00:00Z").toEpochMilli();
         assertEquals(List.of(), look(noon));
         assertEquals(List.of(), look(noon + 599_000));

@@ -23,7 +23,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TableSpec;
 import io.ashlar.metadata.table.Tables;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * and twice, as after changes of the leader.
  */
 class SelectorLawsTest {
+
     private static final int STEPS = 1200;
     private static final int CHECK_EVERY = 20;
 
@@ -84,14 +84,7 @@ class SelectorLawsTest {
     }
 
     private void propose(Command command) {
-        GroupState group =
-                new GroupState(
-                        List.of(),
-                        "",
-                        0,
-                        Duration.ZERO,
-                        new Observed(
-                                Cluster.able(tables), Set.of(), Map.of(), Map.of(), cluster.now));
+        GroupState group = Cluster.leader(Cluster.able(tables), cluster.now);
         if (Planner.plan(tables, group, command) instanceof Plan.Proposed(Event event)) {
             inFlight.add(event);
         }

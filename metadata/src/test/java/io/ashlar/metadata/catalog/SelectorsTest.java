@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 
 /** Selectors, and the schedules that the leader derives from them. */
 class SelectorsTest {
+
     private static final Map<String, String> GOLD = Map.of("tier", "gold");
     private static final Map<String, String> TEAM = Map.of("team", "a");
     private static final Recurrence HOURLY = new Recurrence(new Period(3600), 0);
@@ -462,18 +463,7 @@ class SelectorsTest {
 
         for (Command command : List.of(ApiCluster.job("v0"), ApiCluster.schedule("v0"))) {
             CountedTables counted = new CountedTables(tables);
-            GroupState group =
-                    new GroupState(
-                            List.of(),
-                            "",
-                            0,
-                            Duration.ZERO,
-                            new Observed(
-                                    Cluster.able(tables),
-                                    Set.of(),
-                                    Map.of(),
-                                    Map.of(),
-                                    cluster.now));
+            GroupState group = Cluster.leader(Cluster.able(tables), cluster.now);
             assertInstanceOf(
                     Plan.Proposed.class,
                     Planner.plan(counted.view(), group, ApiCluster.as(admin, command)));

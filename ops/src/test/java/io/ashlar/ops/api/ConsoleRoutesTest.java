@@ -2,8 +2,6 @@ package io.ashlar.ops.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerReport;
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The requests that the API has for its console. */
 class ConsoleRoutesTest {
+
     private final TestApi api;
     private final ApiClient tenant;
     private final Path store;
@@ -94,18 +93,16 @@ class ConsoleRoutesTest {
             Files.createDirectory(store.resolve(name));
             rates.add(new ServerReport.VolumeUse(name, 1, 1, 1, 1, 1, 0, 0));
         }
-        api.cluster.ask(
-                new Query.Heartbeat(
-                        new ServerId("server-1"),
-                        1,
-                        new ServerReport(
-                                "1",
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                rates,
-                                ServerReport.ABILITIES,
-                                Set.of())));
+        api.cluster.heartbeat(
+                1,
+                new ServerReport(
+                        "1",
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        rates,
+                        ServerReport.ABILITIES,
+                        Set.of()));
         assertEquals(List.of("a-1"), tenant.list("/v1/backup-stores/main/volumes", "name"));
         assertEquals(
                 List.of("a-1"),

@@ -60,7 +60,7 @@ class HealthApiTest {
                         .withLoad(
                                 ServerLoad.NONE.withDeviceChecks(
                                         new DeviceChecks(List.of(device), List.of(), List.of())));
-        api.cluster.ask(new Query.Heartbeat(new ServerId("server-" + number), number, report));
+        api.cluster.heartbeat(number, report);
     }
 
     private JsonNode get(String path) {

@@ -131,7 +131,7 @@ class CliTest extends CommandRunner {
         for (int i = 1; i <= 3; i++) {
             ServerReport report =
                     new ServerReport(i == 3 ? "0.1.0" : "0.2.0", List.of(), List.of());
-            catalog.ask(new Query.Heartbeat(new ServerId("server-" + i), i, report));
+            catalog.heartbeat(i, report);
         }
         String versions = "0.1.0 on server server-3; 0.2.0 on servers server-1, server-2";
 

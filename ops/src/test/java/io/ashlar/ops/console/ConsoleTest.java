@@ -5,54 +5,42 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests which HTTP requests the console serves and which it rejects. */
 class ConsoleTest {
 
-    private final Group group = new Group();
+    private final MemoryCluster group = readOnlyGroup();
     private final Console console =
             Console.start(new HostPort("127.0.0.1", 0), new ClusterWatch(group, List::of));
 
-    /** A single-peer metadata group that can be made to stop answering. */
-    private static final class Group implements MetadataClient {
-        private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
-        private volatile boolean silent;
+    private static MemoryCluster readOnlyGroup() {
+        MemoryCluster group = new MemoryCluster(() -> 0);
+        group.on(Command.class).answer(command -> fail("the console changes nothing: " + command));
+        return group;
+    }
 
-        @Override
-        public synchronized Answer submit(Command command) {
-            throw new AssertionError("the console changes nothing: " + command);
-        }
-
-        @Override
-        public synchronized Answer ask(Query query) {
-            if (silent) {
-                throw new StorageException(ErrorCode.UNAVAILABLE, "nobody leads");
-            }
-            return catalog.ask(query);
-        }
-
-        @Override
-        public void close() {}
+    private void silence() {
+        group.on(Query.class)
+                .answer(_ -> {
+                    throw new StorageException(ErrorCode.UNAVAILABLE, "nobody leads");
+                });
     }
 
     @AfterEach
@@ -139,7 +127,7 @@ class ConsoleTest {
     @Test
     void keepsTheLastStateWhileTheGroupIsDown() throws IOException {
         assertTrue(get("/state.json").contains("\"failure\":null"));
-        group.silent = true;
+        silence();
         String later = get("/state.json");
         while (!later.contains(
                 "\"failure\":\"nobody leads\"")) { // the previous result is cached for 1 s
@@ -150,7 +138,7 @@ class ConsoleTest {
 
     @Test
     void aVolumeIsUnavailableWhileTheGroupIsDown() throws IOException {
-        group.silent = true;
+        silence();
         String answer = get("/volume/db");
         assertTrue(answer.startsWith("HTTP/1.1 503"), answer);
         assertTrue(answer.endsWith("nobody leads\n"), answer);

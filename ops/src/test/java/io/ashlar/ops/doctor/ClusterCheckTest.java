@@ -1,18 +1,17 @@
 package io.ashlar.ops.doctor;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.ops.report.Warning;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,32 +24,22 @@ class ClusterCheckTest {
 
     private static final long GIB = 1L << 30;
 
-    private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
+    private final MemoryCluster catalog = new MemoryCluster(() -> 0);
 
     private void server(int number, String version, long free) {
         server(number, version, 100 * GIB - free, free);
     }
 
     private void server(int number, String version, long used, long free) {
-        ServerId id = new ServerId("server-" + number);
         DeviceId device = new DeviceId(new UUID(4, number));
-        catalog.submit(
-                new Command.RegisterServer(
-                        id,
-                        new UUID(3, number),
-                        number,
-                        "zone",
-                        new HostPort("127.0.0.1", 7000 + number),
-                        new HostPort("127.0.0.1", 8000 + number),
-                        List.of(new Command.OfferedDevice(device, "/disk" + number, 100 * GIB))));
-        catalog.ask(
-                new Query.Heartbeat(
-                        id,
-                        number,
-                        new ServerReport(
-                                version,
-                                List.of(),
-                                List.of(new ServerReport.DeviceSpace(device, used, free)))));
+        catalog.register(
+                number, "server-" + number, "zone", device(number, "/disk" + number, 100 * GIB));
+        catalog.heartbeat(
+                number,
+                new ServerReport(
+                        version,
+                        List.of(),
+                        List.of(new ServerReport.DeviceSpace(device, used, free))));
     }
 
     private List<String> found(int closedPort) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.explain;
 
+import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,14 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
@@ -23,6 +22,7 @@ import io.ashlar.metadata.model.Remedy;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,26 +37,14 @@ class ExplanationTest {
 
     private static final long GIB = 1L << 30;
 
-    private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
+    private final MemoryCluster catalog = new MemoryCluster(() -> 0);
 
     @BeforeEach
     void threeServersAndAVolumeOnTwoOfThem() {
         for (int i = 1; i <= 3; i++) {
-            catalog.submit(
-                    new Command.RegisterServer(
-                            server(i),
-                            new UUID(3, i),
-                            i,
-                            "zone-" + i,
-                            new HostPort("127.0.0.1", 7000 + i),
-                            new HostPort("127.0.0.1", 8000 + i),
-                            List.of(
-                                    new Command.OfferedDevice(
-                                            new DeviceId(new UUID(4, i)), "/disk" + i, GIB))));
+            catalog.register(i, "server-" + i, "zone-" + i, device(i, "/disk" + i, GIB));
         }
-        catalog.submit(
-                new Command.CreateVolume(
-                        new UUID(5, 5), "db", 64 << 20, 0, new VolumePolicy(2, 1)));
+        catalog.create("db", 64 << 20, 2);
     }
 
     private static ServerId server(int number) {
@@ -224,7 +212,7 @@ class ExplanationTest {
         ServerReport report =
                 ServerReport.NONE.withAbilities(ServerReport.ABILITIES).withMasterKeys(keys);
         for (int i = 1; i <= 3; i++) {
-            catalog.ask(new Query.Heartbeat(server(i), i, report));
+            catalog.heartbeat(i, report);
         }
     }
 
@@ -277,9 +265,7 @@ class ExplanationTest {
         int number = Integer.parseInt(server.name().substring("server-".length()));
         ServerReport.DeviceSpace space =
                 new ServerReport.DeviceSpace(new DeviceId(new UUID(4, number)), GIB, 4096);
-        catalog.ask(
-                new Query.Heartbeat(
-                        server, number, new ServerReport("1", List.of(), List.of(space))));
+        catalog.heartbeat(number, new ServerReport("1", List.of(), List.of(space)));
         List<Explanation> troubles = ClusterDiagnosis.of(cluster(), List.of());
         assertEquals(1, troubles.size(), troubles::toString);
         assertTrue(
@@ -295,11 +281,7 @@ class ExplanationTest {
         for (int number = 1; number <= 3; number++) {
             var space =
                     new ServerReport.DeviceSpace(new DeviceId(new UUID(4, number)), GIB, GIB / 20);
-            catalog.ask(
-                    new Query.Heartbeat(
-                            server(number),
-                            number,
-                            new ServerReport("1", List.of(), List.of(space))));
+            catalog.heartbeat(number, new ServerReport("1", List.of(), List.of(space)));
         }
 
         String volume = volume().toString();
@@ -379,9 +361,7 @@ class ExplanationTest {
     @Test
     void saysThatWritesWaitBelowTheMinimumOfCopies() {
         for (int i = 1; i <= 3; i++) {
-            catalog.ask(
-                    new Query.Heartbeat(
-                            server(i), i, ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
+            catalog.heartbeat(i, ServerReport.NONE.withAbilities(ServerReport.ABILITIES));
         }
         VolumePolicy policy = view().volume().policy();
         catalog.submit(

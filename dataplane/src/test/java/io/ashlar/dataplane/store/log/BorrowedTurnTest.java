@@ -11,7 +11,6 @@ import io.ashlar.dataplane.store.Lender;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFile;
-import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests which work a device runs on the caller's thread, and which on its own. */
 @Timeout(60)
 final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
+
     private static final StoreRequest SYNC = new StoreRequest.Sync();
     private static final long SLOW_NANOS = 20_000_000;
 
@@ -41,12 +41,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("256MiB"));
-        store =
-                LogStore.open(
-                        new FaultyFiles(DirectoryFiles.hold(directory), this),
-                        Samples.CLUSTER,
-                        DeviceEnvironment.of(directory),
-                        LogOptions.DEFAULT);
+        store = Samples.open(directory, this, LogOptions.DEFAULT);
         new BlockingClient(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 512)));
     }
 

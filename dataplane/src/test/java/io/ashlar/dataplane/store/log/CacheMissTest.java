@@ -18,7 +18,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
-import io.ashlar.dataplane.store.file.DirectoryFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -121,10 +120,9 @@ final class CacheMissTest {
 
     private void open() throws IOException {
         store =
-                LogStore.open(
-                        new FaultyFiles(DirectoryFiles.hold(directory), fault),
-                        Samples.CLUSTER,
-                        DeviceEnvironment.of(directory),
+                Samples.open(
+                        directory,
+                        fault,
                         new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, PAGES_IN_MEMORY, 4));
     }
 

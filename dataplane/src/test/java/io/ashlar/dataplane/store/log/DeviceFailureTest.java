@@ -14,7 +14,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
-import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.task.IncrementalJobs;
 import java.io.IOException;
@@ -157,11 +156,7 @@ class DeviceFailureTest {
     }
 
     private LogStore open(FaultyFiles.Fault fault) throws IOException {
-        return LogStore.open(
-                new FaultyFiles(DirectoryFiles.hold(directory), fault),
-                Samples.CLUSTER,
-                DeviceEnvironment.of(directory),
-                OPTIONS);
+        return Samples.open(directory, fault, OPTIONS);
     }
 
     private static void fill(BlockingClient client, MirrorId mirror) {

@@ -8,7 +8,6 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
-import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,11 +60,8 @@ class DiskLatencyTest {
     void readsAndSyncsAreReportedOnce(@TempDir Path directory) throws IOException {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
         try (LogStore store =
-                LogStore.open(
-                        new FaultyFiles(DirectoryFiles.hold(directory), fault),
-                        Samples.CLUSTER,
-                        DeviceEnvironment.of(directory),
-                        new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4))) {
+                Samples.open(
+                        directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4))) {
             BlockingClient client = new BlockingClient(store);
             client.done(M1, new StoreRequest.Create(Samples.label(1, 256)));
             client.done(M1, Samples.write(1, 1, 0, Samples.payload(1, 1)));

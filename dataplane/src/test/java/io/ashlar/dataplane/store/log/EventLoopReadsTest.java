@@ -18,7 +18,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.AsyncReader;
 import io.ashlar.dataplane.store.file.DeviceFile;
-import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads a real device with the kernel's AIO on a real event loop. */
 @Timeout(120)
 final class EventLoopReadsTest {
+
     private static final int BLOCKS = 4096;
 
     /** Spreads the blocks over twice as many map pages as fit into memory. */
@@ -66,11 +66,9 @@ final class EventLoopReadsTest {
                 "the directory for temporary files does not support AIO");
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, new ByteSize(48 << 20));
         opened =
-                LogStore.open(
-                        new FaultyFiles(
-                                DirectoryFiles.hold(directory), new EmptyPageCache(this::counting)),
-                        Samples.CLUSTER,
-                        DeviceEnvironment.of(directory),
+                Samples.open(
+                        directory,
+                        new EmptyPageCache(this::counting),
                         LogOptions.DEFAULT.withMapBytes(1 << 20));
         client().done(M1, new StoreRequest.Create(Samples.label(1, (long) BLOCKS * STRIDE)));
         IntStream.range(0, BLOCKS).forEach(this::write);

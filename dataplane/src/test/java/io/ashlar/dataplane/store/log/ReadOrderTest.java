@@ -17,7 +17,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
-import io.ashlar.dataplane.store.file.DirectoryFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -95,12 +94,7 @@ final class ReadOrderTest {
     @BeforeEach
     void open() throws IOException {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
-        store =
-                LogStore.open(
-                        new FaultyFiles(DirectoryFiles.hold(directory), fault),
-                        Samples.CLUSTER,
-                        DeviceEnvironment.of(directory),
-                        new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4));
+        store = Samples.open(directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4));
         client = new BlockingClient(store);
         client.done(M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
         client.done(M2, new StoreRequest.Create(Samples.label(2, BLOCKS)));

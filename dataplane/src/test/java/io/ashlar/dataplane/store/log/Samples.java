@@ -14,9 +14,11 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFiles;
+import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.UUID;
@@ -88,5 +90,11 @@ public final class Samples {
     /** Formats a device with sectors of 512 bytes. */
     static void format(DeviceFiles files, long capacity, int segmentBytes) throws IOException {
         DeviceFormat.format(files, new Superblock(DEVICE, CLUSTER, capacity, segmentBytes, 512));
+    }
+
+    static LogStore open(Path directory, FaultyFiles.Fault fault, LogOptions options)
+            throws IOException {
+        DeviceFiles files = new FaultyFiles(DirectoryFiles.hold(directory), fault);
+        return LogStore.open(files, CLUSTER, DeviceEnvironment.of(directory), options);
     }
 }

@@ -18,7 +18,6 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.BatchReader;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
-import io.ashlar.dataplane.store.file.DirectoryFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -129,12 +128,7 @@ final class ScatteredReadsTest {
     @BeforeEach
     void open() throws IOException {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("64MiB"));
-        store =
-                LogStore.open(
-                        new FaultyFiles(DirectoryFiles.hold(directory), fault),
-                        Samples.CLUSTER,
-                        DeviceEnvironment.of(directory),
-                        LogOptions.DEFAULT);
+        store = Samples.open(directory, fault, LogOptions.DEFAULT);
         client = new BlockingClient(store);
         client.done(M1, new StoreRequest.Create(Samples.label(1, Blocks.PER_PAGE)));
     }

@@ -59,9 +59,7 @@ class FreeCapacityTest {
     void onlyTheUsableSpaceOfADeviceCounts() {
         server("a", 100);
         var space = new ServerReport.DeviceSpace(new DeviceId(new UUID(4, 1)), GIB, 74 * GIB);
-        catalog.ask(
-                new Query.Heartbeat(
-                        new ServerId("s1"), 1, new ServerReport("1", List.of(), List.of(space))));
+        catalog.heartbeat(1, new ServerReport("1", List.of(), List.of(space)));
         catalog.submit(create("thin", 50 * GIB, 1));
         assertEquals(25 * GIB, free(new VolumePolicy(1, 1)).availableBytes());
         assertEquals(
