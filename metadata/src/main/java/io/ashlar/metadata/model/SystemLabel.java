@@ -3,6 +3,7 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ public enum SystemLabel {
     /** Describes the volume's unfinished rewrite. */
     REWRITING("ashlar.io/rewriting"),
     /** Names the volume's replication group. */
-    REPLICATION("ashlar.io/replication"),
+    REPLICATION(ReplicationRow.LABEL),
     /** The id of the request that has created the volume, until its restore is complete. */
     RESTORING("ashlar.io/restoring"),
     /** That id afterwards. */

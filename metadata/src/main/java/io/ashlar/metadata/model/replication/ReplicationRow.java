@@ -1,7 +1,6 @@
 package io.ashlar.metadata.model.replication;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.SystemLabel;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -33,7 +32,7 @@ public record ReplicationRow(
     public static final String NODE = "ashlar.io/replication";
 
     /** The label that names a volume's group. */
-    public static final String LABEL = SystemLabel.REPLICATION.key();
+    public static final String LABEL = "ashlar.io/replication";
 
     /** What the devices append to the name of a volume that is published to {@link #NODE}. */
     public static final String MIRROR_SUFFIX = "+replica";
