@@ -78,6 +78,25 @@ class RewritesTest {
     }
 
     @Test
+    void theScheduleOfANewVolumeWaitsForItsRestore() {
+        RewriteRow fill =
+                RewriteRow.of(
+                        db,
+                        first.id,
+                        RewriteAttempt.BACKUP,
+                        PREVIOUS,
+                        RewriteProgress.Undo.DELETION,
+                        first.id,
+                        "a test");
+        cluster.accepted(new Command.StartRewrite(fill, 0, false));
+        cluster.accepted(ApiCluster.schedule("db"));
+        long later = 4_000_000_000_000L;
+        assertEquals(List.of(), new Schedules().due(cluster.tables, Map.of(), later, 0));
+        cluster.accepted(first.end(RewriteRow.End.ABANDONED));
+        assertEquals(1, new Schedules().due(cluster.tables, Map.of(), later, 0).size());
+    }
+
+    @Test
     void everyUseOfTheVolumeIsRefusedUntilTheRewriteEnds() {
         halfway(BACKUP);
         cluster.now += 3_600_000;

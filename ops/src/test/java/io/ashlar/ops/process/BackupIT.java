@@ -5,26 +5,33 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.action.volume.DiskIdentities;
+import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.testing.FaultyClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -310,6 +317,44 @@ class BackupIT {
             return packs.max(Comparator.comparingLong(pack -> pack.toFile().length()))
                     .orElseThrow();
         }
+    }
+
+    @Test
+    void aRestoreRelaxesItsPlacementAndIsCompleteWhenItsRewriteEnds() {
+        cluster.ashlar(
+                "volume create app --size 4MiB --mirrors 1 --strict-zones --iops 500 --delete-protection"
+                        .split(" ", -1));
+        io("app", "write -P 7 0 4M", "flush");
+        cluster.ashlar("volume", "label", "app", "tier=gold");
+        backup("schedule", "app", "--every", "1d", "--keep", "3");
+        backup("create", "app");
+        cluster.ashlar("volume", "unprotect", "app");
+        cluster.ashlar("volume", "delete", "app", "--force", "--yes");
+        FaultyClient leader = new FaultyClient(cluster.metadata());
+        leader.on(Command.UpdateRewrite.class)
+                .around((_, send) ->
+                        leader.volume("app").volume().policy().strictZones()
+                                ? new Answer.Rejected(ErrorCode.NO_SPACE, "a zone is full")
+                                : send.get());
+        List<Object> atEnd = new ArrayList<>();
+        leader.on(Command.EndRewrite.class)
+                .before(end ->
+                        atEnd.addAll(
+                                List.of(
+                                        Labels.ofUsers(row("app").labels()),
+                                        row("app").policy().limits().iops(),
+                                        leader.schedulesOf(end.volume()).size(),
+                                        new DiskIdentities(leader)
+                                                .adopted(end.volume())
+                                                .isPresent(),
+                                        VolumeDeletion.isProtected(leader, end.volume()))));
+
+        String printed = CommandRunner.on(leader).ashlar(String.join(" ", words("restore", "app")));
+
+        cluster.ashlar("volume", "unprotect", "app");
+        assertTrue(printed.contains("--strict-zones=true"), printed);
+        assertEquals(List.of(Map.of("tier", "gold"), 500L, 1, true, true), atEnd);
+        io("app", "read -P 7 0 4M");
     }
 
     @Test

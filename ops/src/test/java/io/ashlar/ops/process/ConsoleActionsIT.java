@@ -152,6 +152,7 @@ class ConsoleActionsIT {
         browser.awaitText("#activity", "(a-db-restored): succeeded");
         browser.click("//a[.='Volumes']");
         browser.click("//a[.='a-db-restored']");
+        act("Change the settings", "iops", "5000");
         act("Rename", "name", "a-db");
         act("Take a snapshot");
         browser.awaitText("main", "Of an earlier volume");

@@ -34,6 +34,7 @@ import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -261,6 +262,30 @@ class InheritanceTest implements ClusterAccess {
         assertEquals(
                 ErrorCode.UNPLACEABLE,
                 assertThrows(StorageException.class, () -> restore("other")).code());
+    }
+
+    @Test
+    void moreThanThreeMirrorsYieldToAQuotaAndToTheData() {
+        List.of(2, 3, 4).forEach(catalog::addServer);
+        policy = new VolumePolicy(4, 1);
+        FaultyClient limited = new FaultyClient(catalog);
+        limited.on(Command.CreateVolume.class).times(1).refuse(ErrorCode.OVER_QUOTA, "a quota");
+        assertEquals(
+                3,
+                new RestoredVolumeCreation(limited, backup, saved(), options, warnings::add)
+                        .run("a", backup.size())
+                        .policy()
+                        .mirrors());
+
+        RestoredVolumeCreation creation =
+                new RestoredVolumeCreation(this, backup, saved(), options, warnings::add);
+        for (int mirrors : List.of(4, 3)) {
+            assertEquals(mirrors, creation.run("b" + mirrors, backup.size()).policy().mirrors());
+            assertEquals(
+                    mirrors == 4,
+                    creation.relaxAfter(new StorageException(ErrorCode.NO_SPACE, "no room")));
+        }
+        assertWarnings("a quota", "no room");
     }
 
     @Test
