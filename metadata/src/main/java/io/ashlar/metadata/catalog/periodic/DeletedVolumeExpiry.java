@@ -4,9 +4,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Finds the deleted volumes whose undelete period has ended. Each pass continues where the last one
@@ -23,7 +23,7 @@ public final class DeletedVolumeExpiry {
     private static final long MIN_JUMP_MILLIS = 10_000;
 
     /** The time in which a machine that has booted with a wrong clock is expected to correct it. */
-    private static final long SETTLING_MILLIS = TimeUnit.MINUTES.toMillis(15);
+    private static final long SETTLING_MILLIS = Duration.ofMinutes(15).toMillis();
 
     private final long startMillis;
     private final long startNanos;
@@ -42,7 +42,7 @@ public final class DeletedVolumeExpiry {
 
     /** Returns the commands to propose at this time of the two clocks. */
     public List<Command> due(TablesView tables, long nowMillis, long nowNanos) {
-        long uptime = TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
+        long uptime = Duration.ofNanos(nowNanos - startNanos).toMillis();
         long jump = nowMillis - (startMillis + uptime + jumpedMillis);
         if (Math.abs(jump) >= MIN_JUMP_MILLIS) {
             jumpedMillis += jump;
