@@ -84,6 +84,7 @@ class ReplicationRemediesTest extends Remedies {
 
     @Test
     void commandsWaitForTheOtherClusterOnRequest() {
+        connect();
         create("log", 3);
         assertContains(
                 ashlar(1, "replication create logs log --remote dr --timeout 0"), "not finished");
