@@ -43,12 +43,17 @@ final class NamesCommand implements Runnable {
     @Override
     public void run() {
         CompletableFuture<List<String>> names = new CompletableFuture<>();
+        long seconds = timeout.toSeconds();
         Thread.ofPlatform()
                 .daemon()
                 .uncaughtExceptionHandler((_, _) -> names.complete(List.of()))
                 .start(() ->
-                        session.withClient(metadata -> names.complete(find(metadata).toList())));
-        names.completeOnTimeout(List.of(), timeout.toSeconds(), TimeUnit.SECONDS).join().stream()
+                        session.withClient(metadata ->
+                                names.completeOnTimeout(List.of(), seconds, TimeUnit.SECONDS)
+                                        .complete(find(metadata).toList())));
+        // Opening the client gets as much time again, because a slow machine needs it to load
+        // classes.
+        names.completeOnTimeout(List.of(), 2 * seconds, TimeUnit.SECONDS).join().stream()
                 .filter(name -> name.startsWith(prefix))
                 .forEach(session::show);
     }
@@ -62,9 +67,13 @@ final class NamesCommand implements Runnable {
             case DELETED_VOLUME ->
                     new RecoverableVolumes(metadata)
                             .list(prefix).stream().map(RecoverableVolume::reference);
-            case SNAPSHOT -> hasVolume ? snapshots(metadata) : volumes(pages.withRetained(), "@");
+            case SNAPSHOT -> {
+                List<String> starts =
+                        hasVolume ? List.of(prefix) : volumes(pages.withRetained(), "@").toList();
+                yield starts.size() == 1 ? snapshots(metadata, starts.getFirst()) : starts.stream();
+            }
             case SERVER -> servers(metadata);
-            case VOLUME_OR_SNAPSHOT -> hasVolume ? snapshots(metadata) : volumes(pages, "");
+            case VOLUME_OR_SNAPSHOT -> hasVolume ? snapshots(metadata, prefix) : volumes(pages, "");
             case VOLUME_OR_SERVER -> Stream.concat(volumes(pages, ""), servers(metadata));
         };
     }
@@ -82,8 +91,8 @@ final class NamesCommand implements Runnable {
                 page.next().isEmpty() ? Stream.empty() : Stream.of(prefix));
     }
 
-    private Stream<String> snapshots(MetadataRequests metadata) {
-        String volume = prefix.substring(0, prefix.indexOf('@'));
+    private static Stream<String> snapshots(MetadataRequests metadata, String start) {
+        String volume = start.substring(0, start.indexOf('@'));
         return metadata.volumeOrRetained(volume).namedSnapshots().stream()
                 .map(snapshot -> volume + "@" + snapshot.name());
     }

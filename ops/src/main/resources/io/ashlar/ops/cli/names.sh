@@ -43,7 +43,6 @@ _ashlar_names() {
     COMPREPLY+=("${name#"$kept"}")
   done < <(ASHLAR_BUILD=never "${program/#\~/$HOME}" "${cluster[@]}" names "$kind" --prefix="$prefix" 2>/dev/null)
   compopt +o default 2>/dev/null
-  [[ ${COMPREPLY[0]-} != *@ ]] || compopt -o nospace 2>/dev/null
   return 0
 }
 complete -F _ashlar_names -o default ashlar

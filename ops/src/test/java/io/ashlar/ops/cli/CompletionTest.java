@@ -57,7 +57,8 @@ class CompletionTest extends OnFakeSite {
         ashlar("volume delete log --yes");
 
         assertEquals(List.of("data", "db"), names("VOLUME"));
-        assertEquals(List.of("db@"), names("SNAPSHOT --prefix=db"));
+        assertEquals(List.of("data@", "db@"), names("SNAPSHOT --prefix=d"));
+        assertEquals(List.of("db@monday", "db@friday"), names("SNAPSHOT --prefix=db"));
         assertEquals(List.of("db@monday"), names("VOLUME_OR_SNAPSHOT --prefix=db@m"));
         assertEquals(List.of("server-2"), names("VOLUME_OR_SERVER --prefix=server-2"));
         assertContains(names("DELETED_VOLUME").getFirst(), "log~");
