@@ -117,8 +117,8 @@ public sealed interface Event {
     }
 
     /**
-     * Returns the change inside a {@link Delegated} or {@link Conditional} event, and any other
-     * event itself.
+     * Returns the change inside a {@link Delegated}, {@link Conditional} or {@link
+     * CreatedWithSettings} event, and any other event itself.
      */
     default Event unwrapped() {
         return this;
@@ -920,7 +920,7 @@ public sealed interface Event {
 
         @Override
         public Event unwrapped() {
-            return change;
+            return change.unwrapped();
         }
 
         @Override

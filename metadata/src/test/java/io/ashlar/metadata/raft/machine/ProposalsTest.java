@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ProposalsTest {
@@ -49,6 +50,18 @@ class ProposalsTest {
         }
         assertEquals(4, mirrors.size());
         assertTrue(mirrors.values().stream().allMatch(count -> count == 4), mirrors.toString());
+    }
+
+    @Test
+    void aTokensCreationWithSettingsCountsAsUsage() {
+        Event creation =
+                new Event.CreatedWithSettings(
+                        (Event.VolumeCreated) plan("db", 2), Map.of("deleteProtection", "true"));
+        proposals.begin(
+                new Event.Delegated(
+                        1, Optional.empty(), Optional.empty(), 0, List.of(), "db", "", creation),
+                0);
+        assertEquals(2, proposals.inFlightUsage().size());
     }
 
     @Test
