@@ -133,9 +133,7 @@ final class RewriteCommands {
                                     "Writes zeros where the previous content cannot be read, and lists those ranges. The exit code is 1 if there are any.")
                     boolean skipUnreadable) {
         VolumeRewrite rewrite = rewrite(name);
-        if (BackgroundCommand.isThisProcess() && rewrite.unfinished().isPresent()) {
-            BackgroundCommand.workBegins();
-        }
+        rewrite.onUndoAccepted(BackgroundCommand::workBegins);
         UndoReport report = rewrite.undo(new UndoOptions(force, false, skipUnreadable));
         session.print(report);
         if (!report.skipped().isEmpty()) {

@@ -4,10 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.time.Durations;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.RewriteProgress.Undo;
+import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -58,6 +66,27 @@ class WaitOptionsTest extends OnFakeSite {
                 "entering maintenance server-1\n",
                 ashlar("server maintenance enter server-1 --force --no-wait"));
         ashlar("server maintenance exit server-1 --no-wait --timeout 1h");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SNAPSHOT, 0", "DELETION, 1"})
+    void aRefusedUndoIsNotReportedAsBegun(Undo undo, int code, @TempDir Path directory) {
+        site.coordinator.paused = false;
+        ashlar("volume protect db");
+        RewriteSource source =
+                new RewriteSource(RewriteSource.Kind.IMPORT, "/db.img", "1", 0, "", "", false);
+        UUID id = UUID.randomUUID();
+        RewriteRow row =
+                RewriteRow.of(site.view("db").volume().id(), id, source, "old", undo, id, "a test");
+        site.accept(new Command.StartRewrite(row, 0, false));
+        Path marker = directory.resolve("started");
+        System.setProperty("ashlar.background.marker", marker.toString());
+        try {
+            ashlar(code, "rewrite undo db --force --no-wait");
+        } finally {
+            System.clearProperty("ashlar.background.marker");
+        }
+        assertEquals(code == 0, Files.exists(marker));
     }
 
     @ParameterizedTest

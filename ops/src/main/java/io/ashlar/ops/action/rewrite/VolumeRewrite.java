@@ -73,6 +73,7 @@ public final class VolumeRewrite {
     private volatile boolean recorded;
     private boolean filling;
     private Runnable completion = () -> {};
+    private Runnable undoAccepted = () -> {};
 
     /** Each step fails if another volume has taken the name of this one. */
     public VolumeRewrite(ClusterAccess cluster, VolumeRow volume, Consumer<String> warnings) {
@@ -106,6 +107,11 @@ public final class VolumeRewrite {
      */
     public void completeWith(Runnable step) {
         completion = step;
+    }
+
+    /** Sets what runs when an undo has passed its checks, and begins to restore the content. */
+    public void onUndoAccepted(Runnable listener) {
+        undoAccepted = listener;
     }
 
     /** Returns the volume's rewrite that has not ended, if it has one. */
@@ -368,6 +374,7 @@ public final class VolumeRewrite {
                 RestoreHolds.release(row.id(), row.source(), warnings);
                 return new UndoReport(name, true, 0, List.of());
             }
+            undoAccepted.run();
             try {
                 bytes = row.progress().mixed() ? writeBack(attempt, skipped) : 0;
                 attempt.end(End.UNDONE);
