@@ -13,7 +13,6 @@ from .rotation import Result
 
 OUT = pathlib.Path("ops/target/release")
 COMMANDS = pathlib.Path(__file__).with_name("commands.sh")
-TIMEOUT = "40m"
 FAILURE_LINES = 40
 FORMAT_CONSTANT = r"static final int (FORMAT|VERSION|FRAME_VERSION|ABILITIES) = [0-9]+;"
 NUMBERED_CONSTANT = r"^    ([A-Z_]+\([0-9, ]+\)|public static final int [A-Z_]+ = [0-9]+;)"
@@ -32,7 +31,7 @@ def formats() -> str:
     return hashlib.sha256(" ".join(numbers).encode()).hexdigest()[:6]
 
 
-def run(part: Part, seed: int) -> Result:
+def run(part: Part, seed: int, timeout_seconds: float) -> Result:
     out = OUT / part.name
     shutil.rmtree(out, ignore_errors=True)
     out.mkdir(parents=True)
@@ -41,7 +40,7 @@ def run(part: Part, seed: int) -> Result:
     began = time.monotonic()
     # 'timeout' passes signals on to all processes of the part, so that they can clean up.
     with open(out / "log", "w") as log, subprocess.Popen(
-            ["timeout", "--verbose", "--kill-after=1m", TIMEOUT,
+            ["timeout", "--verbose", "--kill-after=1m", f"{timeout_seconds:.0f}",
              "bash", "-c", f'. "$0"; {part.command}', COMMANDS],
             env={**os.environ, "SEED": str(seed), "OUT": str(out.resolve())},
             stdin=subprocess.DEVNULL, stdout=log, stderr=log) as process:
