@@ -22,7 +22,6 @@ import io.ashlar.ops.action.server.FreeCapacity;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.action.volume.VolumeSettingsChange;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.claim.Claims;
 import io.ashlar.ops.csi.claim.Restores;
 import io.ashlar.ops.csi.claim.Sizes;
@@ -139,10 +138,7 @@ public final class Volumes {
     }
 
     private void change(String name, VolumeSettings settings) {
-        cluster.access()
-                .withClient(metadata ->
-                        new VolumeSettingsChange(MetadataRequests.over(metadata), name)
-                                .run(settings));
+        new VolumeSettingsChange(cluster, name).run(settings);
     }
 
     private VolumeView makeOnce(
