@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
@@ -117,9 +118,13 @@ final class SpaceAdmissionTest {
     }
 
     private void startResync() {
+        startResync(range(0, 1 << 16));
+    }
+
+    private void startResync(BlockRange missed) {
         Position start = new Position(1, seqs.getOrDefault(M2, 0L));
         BlockSet stale = new BlockSet();
-        stale.add(range(0, 1 << 16));
+        stale.add(missed);
         done(M2, new StoreRequest.Append(new JournalRecord.ResyncStart(start, stale)));
     }
 
@@ -194,6 +199,17 @@ final class SpaceAdmissionTest {
         assertTrue(write(M2));
         writeUpTo(M1, device.roomBytes() - limits().headroomBytes() * 3 / 4);
         startResync();
+
+        assertTrue(copy(1));
+    }
+
+    @Test
+    void aMirrorThatMissedLittleReturnsToADeviceThatIsFilledUpToItsHeadroom() {
+        assertTrue(write(M2));
+        startResync(range(256, BLOCKS));
+        while (device.roomBytes() >= limits().headroomBytes() + BYTES * 3 / 4) {
+            assertTrue(write(M1));
+        }
 
         assertTrue(copy(1));
     }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log.write;
 
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Roster;
@@ -16,9 +17,10 @@ import java.util.function.Predicate;
 
 /**
  * Stops a resync at the headroom that clients need ({@link SpaceLimits}). Only a returning mirror
- * for which writes wait may use all free space. If clients have already entered the headroom,
- * returning mirrors share a small allowance, so that a restart does not leave the volumes of a full
- * cluster degraded. Runs on the device thread, except where noted.
+ * for which writes wait may use all free space. Other returning mirrors share a small allowance, so
+ * that a restart does not leave the volumes of a full cluster degraded. They get it if clients have
+ * already entered the headroom, or if it suffices to finish the resync. Runs on the device thread,
+ * except where noted.
  */
 final class CopyAdmission {
 
@@ -78,10 +80,11 @@ final class CopyAdmission {
             borrowedBytes = 0;
         }
         long allowance = Math.max(2 * SpaceLimits.FULL_BYTES, headroom / ALLOWANCE_DIVISOR);
-        boolean exempt =
-                isAwaited(mirror.row.id())
-                        || (unreservedBytes < headroom - OVERSHOOT_BYTES
-                                && borrowedBytes + liveBytesAdded <= allowance);
+        long toBorrow =
+                unreservedBytes < headroom - OVERSHOOT_BYTES
+                        ? liveBytesAdded
+                        : mirror.stale.size() * Blocks.SIZE;
+        boolean exempt = isAwaited(mirror.row.id()) || borrowedBytes + toBorrow <= allowance;
         return left >= (exempt && !isFirstCopy(mirror) ? 0 : headroom);
     }
 
