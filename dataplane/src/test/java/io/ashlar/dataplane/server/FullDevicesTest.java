@@ -68,13 +68,18 @@ class FullDevicesTest {
 
     /** Writes ever smaller pieces until not even a block finds space; returns how many bytes. */
     private static int fill(NbdClient client, int from) throws IOException {
+        int at = fillUpTo(client, from, client.size());
+        assertTrue(at < client.size(), "all " + at + " bytes found space");
+        return at;
+    }
+
+    private static int fillUpTo(NbdClient client, int from, long end) throws IOException {
         int at = from;
         for (int piece = MIB; piece >= 4096; piece /= 4) {
-            while (at + piece <= client.size() && written(client, at, random(at, piece))) {
+            while (at + piece <= end && written(client, at, random(at, piece))) {
                 at += piece;
             }
         }
-        assertTrue(at < client.size(), "all " + at + " bytes found space");
         return at;
     }
 
@@ -105,7 +110,9 @@ class FullDevicesTest {
             filled = fill(ballast, filled);
             cluster.stop("server-1");
             Await.until("another has it", 30, () -> cluster.epoch("small") > epoch);
-            fill(other, used); // data that only the removed device had no space for
+            // Data that only the removed device had no space for. A mirror that has missed more
+            // than its allowance must wait at the headroom, which SpaceAdmissionTest checks.
+            fillUpTo(other, used, used + MIB);
             other.flush();
             assertArrayEquals(new byte[MIB], other.read(SMALL / 4, MIB));
             other.trim(SMALL / 4, 2 * MIB);
