@@ -69,7 +69,8 @@ final class LocalCluster implements AutoCloseable {
     private LocalCluster(Path directory, String builtIn) {
         this.directory = directory;
         this.layout = env(directory);
-        this.metadata = RaftMetadataClient.connect(layout.get("metadata").asText());
+        Stream<String> peers = Stream.of(layout.get("metadata").asText().split(",", -1));
+        this.metadata = new RaftMetadataClient(peers.map(HostPort::parse).toList(), COMMAND_LIMIT);
         this.builtIn = builtIn;
     }
 
