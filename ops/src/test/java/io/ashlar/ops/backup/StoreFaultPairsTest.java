@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every pair of commands runs together, with a lock that holds and with one that expires. */
 @Tag("long")
-@Execution(ExecutionMode.CONCURRENT) // only in the release suite, which enables it
+@Tag("full")
+@Execution(ExecutionMode.CONCURRENT) // .ci/parts enables it
 class StoreFaultPairsTest {
     static List<Arguments> pairs() {
         return TestForm.part(
@@ -29,22 +30,11 @@ class StoreFaultPairsTest {
     @ParameterizedTest
     @MethodSource("pairs")
     void noConcurrentCommandHarmsAReportedBackup(Operation first, Operation second) {
-        for (History history :
-                TestForm.choose(
-                        List.of(History.HEALTHY, History.DAMAGED), List.of(History.values()))) {
+        for (History history : History.values()) {
             StoreEnumeration enumeration = new StoreEnumeration(history, UnaryOperator.identity());
             enumeration.nested(first, second);
-            int samples = needsFaults(List.of(first, second), history) ? 1 : 0;
-            enumeration.withFaults(first, second, TestForm.choose(samples, 5));
-            if (TestForm.choose(false, true)) {
-                enumeration.interleaved(first, second);
-            }
+            enumeration.withFaults(first, second, 5);
+            enumeration.interleaved(first, second);
         }
-    }
-
-    /** The short form adds faults to a restore only if the other command deletes its backup. */
-    private static boolean needsFaults(List<Operation> pair, History history) {
-        return !pair.contains(Operation.RESTORE)
-                || (pair.contains(Operation.PRUNE) && history == History.HEALTHY);
     }
 }

@@ -45,9 +45,9 @@ class FaultsIT {
                     "mirror-drained",
                     "server-lost");
 
-    /** Other tests also freeze a server and lose the leader. The last three scenarios are slow. */
     private static final List<String> SCENARIOS =
-            TestForm.choose(FULL_FORM.subList(0, 3), TestForm.part(FULL_FORM));
+            TestForm.choose(
+                    List.of("coordinator-cut", "corrupted-block"), TestForm.part(FULL_FORM));
 
     @TestFactory
     Stream<DynamicTest> losesNothing() throws IOException {

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
  * -Dashlar.promotions} sets the number of forced promotions.
  */
 @Tag("long")
+@Tag("full")
 @Tag("exclusive") // a group snapshot fails if it holds writes back for 500 ms
 class ReplicationIT {
-    private static final int PROMOTIONS =
-            Integer.getInteger("ashlar.promotions", TestForm.choose(2, 10));
+    private static final int PROMOTIONS = Integer.getInteger("ashlar.promotions", 10);
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private record Site(LocalCluster cluster, Program api) implements AutoCloseable {
