@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Remembers which mirrors were searched in vain for each lost old version. */
 final class LostVersions {
@@ -56,6 +57,18 @@ final class LostVersions {
                 searched.remove(new Key(image.block(i), image.seqs()[i]));
             }
         }
+    }
+
+    /** Forgets that a mirror was searched. */
+    void forget(MirrorId mirror) {
+        searched.replaceAll(
+                (_, mirrors) -> mirrors.contains(mirror) ? without(mirrors, mirror) : mirrors);
+    }
+
+    private static Set<MirrorId> without(Set<MirrorId> mirrors, MirrorId mirror) {
+        return mirrors.stream()
+                .filter(other -> !other.equals(mirror))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns the blocks of an image with a lost version that one of the mirrors may hold. */

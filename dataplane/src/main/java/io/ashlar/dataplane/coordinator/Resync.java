@@ -265,6 +265,7 @@ final class Resync {
         }
         long shared = target.lastShared(state.row().history());
         target.resyncsAfter(shared);
+        repair.resyncBegins(target);
         listSource = source.get();
         listAtTarget = state.nextRequest();
         listAtSource = state.nextRequest();

@@ -114,6 +114,14 @@ final class VersionRepair {
         lost.found(image);
     }
 
+    /**
+     * Called when a resync begins. The versions that its target received in an earlier resync did
+     * not count in a search, and do now.
+     */
+    void resyncBegins(MirrorSession target) {
+        lost.forget(target.mirror());
+    }
+
     /** Starts on the next blocks, unless a repair is in progress. Pages take turns. */
     void advance() {
         if (step != Step.IDLE || queued.isEmpty()) {

@@ -128,6 +128,12 @@ final class SimulationTest {
         assertClean(300);
     }
 
+    /** The target received an old version, which the members then lost. */
+    @Test
+    void aResyncThatBeginsAgainKeepsTheLastCopyOfAVersion() {
+        assertClean(731_906_579L);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);
