@@ -1,20 +1,17 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.holder;
-import static io.ashlar.metadata.catalog.Cluster.server;
-import static io.ashlar.metadata.catalog.Cluster.view;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
+import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 
 import io.ashlar.common.config.Period;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.BackupTask;
@@ -23,46 +20,23 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.table.MemoryTables;
-import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 /** A catalog with three servers and a manual clock, for the tests of tokens and renaming. */
-final class ApiCluster {
-
-    long now = 1_800_000_000_000L;
-    final Catalog catalog = new Catalog(Cluster.ID, Duration.ofSeconds(2), () -> now);
-    final Tables tables = (Tables) catalog.tables();
+final class ApiCluster extends CatalogFixture {
 
     ApiCluster() {
-        for (int n = 1; n <= 3; n++) {
-            catalog.submit(Cluster.register(n, 1));
-            catalog.ask(new Query.Heartbeat(server(n), 1, Cluster.ABLE));
-        }
-    }
-
-    Answer accepted(Command command) {
-        Answer answer = catalog.submit(command);
-        assertFalse(answer instanceof Answer.Rejected, answer::toString);
-        return answer;
-    }
-
-    /** Returns the message of a refusal. */
-    String refused(ErrorCode code, Command command) {
-        Answer.Rejected rejected =
-                assertInstanceOf(Answer.Rejected.class, catalog.submit(command), command::toString);
-        assertEquals(code, rejected.code(), rejected::message);
-        return rejected.message();
+        now = 1_800_000_000_000L;
+        startServers(3);
     }
 
     /** Plans a command without applying it. */
     Event plan(Command command) {
         GroupState group = Cluster.leader(Cluster.able(tables), now);
-        return assertInstanceOf(Plan.Proposed.class, Planner.plan(tables, group, command)).event();
+        return eventOf(Planner.plan(tables, group, command));
     }
 
     boolean applies(Event event) {
@@ -91,27 +65,19 @@ final class ApiCluster {
     }
 
     static Command.CreateVolume newVolume(String name) {
-        return new Command.CreateVolume(UUID.randomUUID(), name, GIB, 0, new VolumePolicy(3, 1));
+        return Cluster.newVolume(name, GIB, new VolumePolicy(3, 1));
     }
 
     VolumeId make(String name) {
-        return view(accepted(newVolume(name))).volume().id();
-    }
-
-    VolumeRow row(VolumeId volume) {
-        return tables.volumes().get(volume).orElseThrow();
+        return volumeAfter(newVolume(name)).id();
     }
 
     void attach(VolumeId volume) {
-        accepted(new Command.AcquireLease(volume, holder(1, 1), false));
+        accepted(acquireLease(volume, 1));
     }
 
     void detach(VolumeId volume) {
-        accepted(new Command.ReleaseLease(volume, holder(1, 1), row(volume).lease().epoch()));
-    }
-
-    static Command planSnapshot(String volume, String name) {
-        return Cluster.planSnapshot(UUID.randomUUID(), volume, name, 0);
+        accepted(releaseLease(volume, 1, row(volume).lease().epoch()));
     }
 
     /** Takes the snapshot "s". */
@@ -120,26 +86,20 @@ final class ApiCluster {
     }
 
     SnapshotId snapshot(VolumeId volume, String name) {
-        return take(
-                volume,
-                ((Answer.Snapshots) accepted(planSnapshot(row(volume).name(), name)))
-                        .snapshots()
-                        .getFirst()
-                        .id());
+        return take(volume, plannedSnapshot(row(volume).name(), name).id());
     }
 
     /** Takes a planned snapshot. */
     SnapshotId take(VolumeId volume, SnapshotId id) {
         attach(volume);
         long epoch = row(volume).lease().epoch();
-        accepted(new Command.SnapshotTaken(volume, id, epoch, Cluster.cuts(row(volume), epoch, 5)));
+        accepted(snapshotTaken(row(volume), id, epoch, 5));
         detach(volume);
         return id;
     }
 
     static Command.CloneSnapshot cloneOf(String volume, String name) {
-        return new Command.CloneSnapshot(
-                UUID.randomUUID(), volume, "s", name, 0, new VolumePolicy(3, 1));
+        return cloneSnapshot(volume, "s", name, 3);
     }
 
     static Command schedule(String... volumes) {
@@ -154,11 +114,13 @@ final class ApiCluster {
                 1);
     }
 
-    /** Returns the tables as an import of their export builds them. */
-    Tables imported() {
-        Tables made = new MemoryTables();
-        TableCopy.read(tables, row -> TableCopy.put(made, row));
-        TableCopy.complete(made);
-        return made;
+    /** Adds an hourly snapshot schedule, and returns its id. */
+    long addSchedule(String volume) {
+        return ((Answer.Schedules) accepted(schedule(volume))).schedules().getFirst().id();
+    }
+
+    /** Adds an hourly backup schedule, and returns its id. */
+    long addJob(String volume) {
+        return ((Answer.Jobs) accepted(job(volume))).jobs().getFirst().id();
     }
 }

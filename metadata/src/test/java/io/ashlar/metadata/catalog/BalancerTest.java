@@ -1,7 +1,9 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.enterMaintenance;
 import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.view;
 import static io.ashlar.metadata.catalog.ThinCluster.MIB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -195,7 +197,7 @@ class BalancerTest {
         }
         assertNothingMoves();
         VolumeRow volume = cluster.tables.volumes().rows().getFirst();
-        Cluster.view(
+        view(
                 cluster.catalog.submit(
                         new Command.ConfigureVolume(
                                 volume.id(), THREE, THREE.withDeviceClass(fast))));
@@ -225,12 +227,10 @@ class BalancerTest {
                         new VolumePolicy(1, 1)
                                 .withDeviceClass(Optional.of(new DeviceClass("other"))),
                         () -> 1);
-                cluster.kill(5);
+                cluster.expire(5);
             }
             case MAINTENANCE ->
-                    cluster.catalog.submit(
-                            new Command.EnterMaintenance(
-                                    server(5), Duration.ofHours(1), MaintenanceWindow.Check.NONE));
+                    cluster.catalog.submit(enterMaintenance(5, MaintenanceWindow.Check.NONE));
             case OLDER_SERVER -> cluster.older.add(server(5));
         }
     }

@@ -1,12 +1,11 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.createVolume;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.device;
-import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
-import static io.ashlar.metadata.catalog.Cluster.view;
+import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,18 +21,20 @@ import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.MemoryTables;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests which cluster events are recorded, and the limits of their table. */
-class ChronicleTest {
+class ChronicleTest extends CatalogFixture {
 
-    private long now = 1000;
-    private final Catalog catalog = new Catalog(Cluster.ID, Duration.ofSeconds(2), () -> now++);
+    @BeforeEach
+    void startTheClock() {
+        now = 1000;
+    }
 
     private String news() {
         return ((Answer.News) catalog.ask(new Query.ReadNews(1, 1000)))
@@ -56,20 +57,20 @@ class ChronicleTest {
         for (int n = 1; n <= 2; n++) {
             catalog.submit(register(n, 1));
         }
-        VolumeView made = view(catalog.submit(createVolume("db", GIB, 2)));
+        VolumeView made = addVolume("db", GIB, 2);
         ExtentRow extent = made.extents().getFirst();
         LocationRow second = Objects.requireNonNull(made.locations().get(extent.mirrors().get(1)));
-        Command.AcquireLease first = new Command.AcquireLease(extent.volume(), holder(1, 1), false);
+        Command.AcquireLease first = acquireLease(extent.volume(), 1);
         catalog.submit(first);
         catalog.submit(new Command.ReportDevice(server(2), device(2), true));
         catalog.submit(
                 Cluster.changeMembers(
                         new Command.Activate(extent.id(), 1, 1, extent.mirrors(), 1, false),
                         new Command.RemoveMember(extent.id(), 1, 2, extent.mirrors().get(1))));
-        catalog.submit(new Command.ExpireServer(server(1), 1));
-        catalog.submit(new Command.AcquireLease(extent.volume(), holder(2, 1), false));
+        expire(1);
+        catalog.submit(acquireLease(extent.volume(), 2));
         catalog.submit(register(1, 2));
-        catalog.submit(new Command.DrainServer(server(1), true));
+        drainServer(1);
         catalog.submit(new Command.DeleteVolume("db", true));
         assertEquals(
                 """
@@ -91,9 +92,9 @@ class ChronicleTest {
     @Test
     void recordsDeletedSnapshots() {
         catalog.submit(register(1, 1));
-        catalog.ask(new Query.Heartbeat(server(1), 1, Cluster.ABLE));
-        VolumeView made = view(catalog.submit(createVolume("db", GIB, 1)));
-        catalog.submit(new Command.AcquireLease(made.volume().id(), holder(1, 1), false));
+        heartbeat(1, Cluster.ABLE);
+        VolumeView made = addVolume("db", GIB, 1);
+        catalog.submit(acquireLease(made.volume().id(), 1));
         Command.WantedSnapshot monday = new Command.WantedSnapshot("db", "monday");
         Command.WantedSnapshot tuesday = new Command.WantedSnapshot("db", "tuesday");
         Answer.Snapshots planned =
@@ -101,12 +102,7 @@ class ChronicleTest {
                         catalog.submit(
                                 new Command.PlanSnapshots(
                                         new UUID(1, 1), List.of(monday, tuesday), 0));
-        catalog.submit(
-                new Command.SnapshotTaken(
-                        made.volume().id(),
-                        planned.snapshots().getFirst().id(),
-                        1,
-                        Cluster.cuts(made.volume(), 1, 5)));
+        catalog.submit(snapshotTaken(made.volume(), planned.snapshots().getFirst().id(), 1, 5));
         catalog.submit(new Command.DeleteSnapshot("db", "monday"));
         catalog.submit(new Command.DeleteSnapshot("db", "tuesday")); // never taken
         assertEquals(

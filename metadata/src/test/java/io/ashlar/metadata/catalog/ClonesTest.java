@@ -2,9 +2,13 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.answerOf;
+import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.cuts;
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.newVolume;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,56 +31,30 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.table.MemoryTables;
-import io.ashlar.metadata.table.TablesView;
-import java.time.Duration;
+import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A parent snapshot is kept exactly as long as its clones need it. */
-class ClonesTest {
-
-    private final Catalog catalog = Cluster.catalog(3);
-    private int requests;
+class ClonesTest extends CatalogFixture {
 
     @BeforeEach
     void begin() {
-        for (int n = 1; n <= 3; n++) {
-            catalog.ask(new Query.Heartbeat(server(n), 1, ABLE));
-        }
+        startServers(3);
         catalog.submit(createVolume("db", 20 * GIB, 2));
         take("db", "monday");
     }
 
-    private VolumeRow volume(String name) {
-        return view(catalog.ask(new Query.ShowVolume(name))).volume();
-    }
-
-    private long acquire(VolumeId volume) {
-        Command acquire = new Command.AcquireLease(volume, holder(1, 1), true);
-        return assertInstanceOf(Answer.LeaseGranted.class, catalog.submit(acquire)).epoch();
-    }
-
     /** Plans a snapshot, and takes it. */
     private SnapshotRow take(String volume, String name) {
-        SnapshotRow planned = plan(volume, name);
-        long epoch = acquire(planned.volume());
-        done(
-                new Command.SnapshotTaken(
-                        planned.volume(), planned.id(), epoch, cuts(volume(volume), epoch, 77)));
+        SnapshotRow planned = plannedSnapshot(volume, name);
+        forceLease(planned.volume(), 1);
+        takeAt(planned, 77);
         return planned;
-    }
-
-    private SnapshotRow plan(String volume, String name) {
-        Command plan = Cluster.planSnapshot(new UUID(0xA, ++requests), volume, name, 0);
-        return assertInstanceOf(Answer.Snapshots.class, catalog.submit(plan))
-                .snapshots()
-                .getFirst();
     }
 
     private static Command.CloneSnapshot clone(
@@ -91,20 +69,7 @@ class ClonesTest {
     }
 
     private VolumeRow cloned(String volume, String snapshot, String name) {
-        return view(catalog.submit(clone(volume, snapshot, name, 0))).volume();
-    }
-
-    private void done(Command command) {
-        assertEquals(new Answer.Done(), catalog.submit(command));
-    }
-
-    private ErrorCode refused(Command command) {
-        return assertInstanceOf(Answer.Rejected.class, catalog.submit(command)).code();
-    }
-
-    private List<VolumeId> replanned() {
-        Answer answer = catalog.ask(new Query.ListReplanned(server(1)));
-        return ((Answer.Volumes) answer).volumes().stream().map(VolumeRow::id).toList();
+        return volumeAfter(clone(volume, snapshot, name, 0));
     }
 
     @Test
@@ -113,75 +78,72 @@ class ClonesTest {
         VolumeRow test = cloned("db", "monday", "test");
         assertEquals(20 * GIB, test.sizeBytes());
         assertEquals(db.extentBytes(), test.extentBytes());
-        SnapshotRow monday = catalog.tables().snapshots().rows().getFirst();
+        SnapshotRow monday = tables.snapshots().rows().getFirst();
         assertEquals(Optional.of(new Origin(db.id(), monday.id(), 1)), test.origin());
         assertEquals(1, monday.heirs());
         assertEquals(test, cloned("db", "monday", "test"), "a repetition");
-        assertEquals(2, catalog.tables().volumes().rows().size());
+        assertEquals(2, tables.volumes().rows().size());
     }
 
     @Test
     void aCloneMayBeLargerAndNotSmaller() {
-        VolumeRow large = view(catalog.submit(clone("db", "monday", "a", 30 * GIB))).volume();
+        VolumeRow large = volumeAfter(clone("db", "monday", "a", 30 * GIB));
         assertEquals(30 * GIB, large.sizeBytes());
-        assertEquals(ErrorCode.INVALID, refused(clone("db", "monday", "b", 10 * GIB)));
-        assertEquals(ErrorCode.ALREADY_EXISTS, refused(clone("db", "monday", "db", 0)));
-        assertEquals(ErrorCode.NOT_FOUND, refused(clone("db", "sunday", "c", 0)));
+        refused(ErrorCode.INVALID, clone("db", "monday", "b", 10 * GIB));
+        refused(ErrorCode.ALREADY_EXISTS, clone("db", "monday", "db", 0));
+        refused(ErrorCode.NOT_FOUND, clone("db", "sunday", "c", 0));
     }
 
     @Test
     void aSnapshotIsClonedOnceItIsTaken() {
-        plan("db", "tuesday");
-        assertEquals(ErrorCode.CONFLICT, refused(clone("db", "tuesday", "test", 0)));
+        plannedSnapshot("db", "tuesday");
+        refused(ErrorCode.CONFLICT, clone("db", "tuesday", "test", 0));
     }
 
     @Test
     void aDeletedSnapshotIsKeptUntilItsCloneIsFlattened() {
         VolumeRow test = cloned("db", "monday", "test");
-        long epoch = acquire(test.id());
-        assertEquals(List.of(), replanned(), "nobody wants it to copy");
+        long epoch = forceLease(test.id(), 1);
+        assertEquals(List.of(), replanned(1), "nobody wants it to copy");
         done(new Command.DeleteSnapshot("db", "monday"));
         assertEquals(new Answer.Snapshots(List.of()), catalog.ask(new Query.ListSnapshots()));
-        assertEquals(ErrorCode.NOT_FOUND, refused(new Command.DeleteSnapshot("db", "monday")));
-        assertEquals(ErrorCode.NOT_FOUND, refused(clone("db", "monday", "late", 0)));
-        assertEquals(1, catalog.tables().snapshots().rows().size());
-        assertEquals(List.of(), replanned(), "it shares the blocks");
+        refused(ErrorCode.NOT_FOUND, new Command.DeleteSnapshot("db", "monday"));
+        refused(ErrorCode.NOT_FOUND, clone("db", "monday", "late", 0));
+        assertEquals(1, tables.snapshots().rows().size());
+        assertEquals(List.of(), replanned(1), "it shares the blocks");
         done(new Command.FlattenVolume(test.id()));
-        assertEquals(List.of(test.id()), replanned());
+        assertEquals(List.of(test.id()), replanned(1));
 
-        SnapshotRow again = plan("db", "monday");
-        assertEquals(2, catalog.tables().snapshots().rows().size());
+        SnapshotRow again = plannedSnapshot("db", "monday");
+        assertEquals(2, tables.snapshots().rows().size());
 
-        assertEquals(ErrorCode.CONFLICT, refused(new Command.OriginCopied(test.id(), epoch - 1)));
+        refused(ErrorCode.CONFLICT, new Command.OriginCopied(test.id(), epoch - 1));
         done(new Command.OriginCopied(test.id(), epoch));
         done(new Command.OriginCopied(test.id(), epoch));
         assertEquals(Optional.empty(), volume("test").origin());
         assertFalse(volume("test").flattening());
-        assertEquals(List.of(again), catalog.tables().snapshots().rows());
-        assertEquals(List.of(again.volume()), replanned(), "to take the new one");
+        assertEquals(List.of(again), tables.snapshots().rows());
+        assertEquals(List.of(again.volume()), replanned(1), "to take the new one");
     }
 
     @Test
     void aCloneNeedsItsOriginUntilAllItsMirrorsHaveWhatItCopied() {
         VolumeRow test = cloned("db", "monday", "test");
-        long epoch = acquire(test.id());
+        long epoch = forceLease(test.id(), 1);
         ExtentId extent = test.extents().getFirst();
-        List<MirrorId> mirrors = catalog.tables().extents().get(extent).orElseThrow().mirrors();
-        catalog.submit(
-                Cluster.changeMembers(
-                        new Command.Activate(
-                                extent, epoch, 1, List.of(mirrors.getFirst()), 1, false)));
-        assertEquals(ErrorCode.CONFLICT, refused(new Command.OriginCopied(test.id(), epoch)));
+        List<MirrorId> mirrors = row(extent).mirrors();
+        applied(new Command.Activate(extent, epoch, 1, List.of(mirrors.getFirst()), 1, false));
+        refused(ErrorCode.CONFLICT, new Command.OriginCopied(test.id(), epoch));
     }
 
     @Test
     void aDeletedVolumeInUseIsReportedToItsCoordinator() {
         cloned("db", "monday", "test");
         VolumeId db = volume("db").id();
-        long epoch = acquire(db);
+        long epoch = forceLease(db, 1);
         done(new Command.DeleteVolume("db", true, true));
-        assertEquals(List.of(db), replanned());
-        assertEquals(epoch, catalog.tables().volumes().get(db).orElseThrow().lease().epoch());
+        assertEquals(List.of(db), replanned(1));
+        assertEquals(epoch, row(db).lease().epoch());
     }
 
     @Test
@@ -189,7 +151,7 @@ class ClonesTest {
         VolumeRow test = cloned("db", "monday", "test");
         catalog.submit(Cluster.register(2, 2)); // a new process, without a heartbeat yet
         Command acquire = new Command.AcquireLease(test.id(), holder(2, 2), false);
-        assertEquals(ErrorCode.UNAVAILABLE, refused(acquire));
+        refused(ErrorCode.UNAVAILABLE, acquire);
         catalog.ask(new Query.Heartbeat(server(2), 2, ABLE));
         assertInstanceOf(Answer.LeaseGranted.class, catalog.submit(acquire));
     }
@@ -204,7 +166,7 @@ class ClonesTest {
             parent = cloned(parent, "monday", "clone-" + generation).name();
         }
         take(parent, "monday");
-        assertEquals(ErrorCode.CONFLICT, refused(clone(parent, "monday", "more", 0)));
+        refused(ErrorCode.CONFLICT, clone(parent, "monday", "more", 0));
     }
 
     @Test
@@ -212,28 +174,22 @@ class ClonesTest {
         cloned("db", "monday", "test");
         done(new Command.DeleteSnapshot("db", "monday"));
         done(new Command.DeleteVolume("test", true));
-        assertEquals(List.of(), catalog.tables().snapshots().rows());
-        assertEquals(List.of(volume("db")), catalog.tables().volumes().rows());
+        assertEquals(List.of(), tables.snapshots().rows());
+        assertEquals(List.of(volume("db")), tables.volumes().rows());
     }
 
     @Test
     void aDeletedVolumeIsThereForClonesOfItsSnapshots() {
         VolumeRow test = cloned("db", "monday", "test");
         done(new Command.DeleteVolume("db", true, true));
-        assertEquals(
-                List.of(test), ((Answer.Volumes) catalog.ask(new Query.ListVolumes())).volumes());
-        assertEquals(2, catalog.tables().volumes().rows().size());
-        VolumeRow other = view(catalog.submit(recreated("db"))).volume();
+        assertEquals(List.of(test), list(new Query.ListVolumes()).volumes());
+        assertEquals(2, tables.volumes().rows().size());
+        VolumeRow other = volumeAfter(newVolume("db", GIB, new VolumePolicy(2, 1)));
 
-        done(new Command.OriginCopied(test.id(), acquire(test.id())));
-        assertEquals(List.of(volume("test"), other), catalog.tables().volumes().rows());
+        done(new Command.OriginCopied(test.id(), forceLease(test.id(), 1)));
+        assertEquals(List.of(volume("test"), other), tables.volumes().rows());
         assertEquals(
-                test.extents().size() + other.extents().size(),
-                catalog.tables().extents().rows().size());
-    }
-
-    private static Command recreated(String name) {
-        return new Command.CreateVolume(new UUID(0xCC, 1), name, GIB, 0, new VolumePolicy(2, 1));
+                test.extents().size() + other.extents().size(), tables.extents().rows().size());
     }
 
     @Test
@@ -241,11 +197,11 @@ class ClonesTest {
         VolumeRow test = cloned("db", "monday", "test");
         SnapshotRow fresh = take("test", "fresh");
         assertEquals(test.origin(), fresh.origin());
-        done(new Command.OriginCopied(test.id(), acquire(test.id())));
+        done(new Command.OriginCopied(test.id(), forceLease(test.id(), 1)));
         done(new Command.DeleteSnapshot("db", "monday"));
-        assertEquals(2, catalog.tables().snapshots().rows().size(), "'fresh' shows it");
+        assertEquals(2, tables.snapshots().rows().size(), "'fresh' shows it");
         done(new Command.DeleteSnapshot("test", "fresh"));
-        assertEquals(List.of(), catalog.tables().snapshots().rows());
+        assertEquals(List.of(), tables.snapshots().rows());
     }
 
     @Test
@@ -256,34 +212,31 @@ class ClonesTest {
                 take(parent, "monday");
             }
             VolumeRow next = cloned(parent, "monday", "clone-" + generation);
-            acquire(next.id());
+            forceLease(next.id(), 1);
             assertEquals(generation, next.origin().orElseThrow().generation());
             parent = next.name();
         }
-        assertEquals(List.of(volume("clone-5").id()), replanned());
+        assertEquals(List.of(volume("clone-5").id()), replanned(1));
     }
 
     @Test
     void anUnattachedCloneGetsACoordinatorWhenItMustCopy() {
         VolumeRow test = cloned("db", "monday", "test");
-        assertTrue(careful().isEmpty());
+        assertTrue(neglected(1, 2, 3).isEmpty());
 
         done(new Command.FlattenVolume(test.id()));
-        assertEquals(List.of(test.id()), careful());
+        assertEquals(List.of(test.id()), neglected(1, 2, 3));
     }
 
     /** The names of the clones that must copy. Also checks the index against a rebuilt one. */
     private List<String> copying() {
-        TablesView tables = catalog.tables();
         List<VolumeRow> rows =
                 tables.volumes().rows().stream()
                         .filter(row ->
                                 view(catalog.ask(new Query.ReadVolume(row.id()))).copiesOrigin())
                         .toList();
         List<VolumeId> indexed =
-                tables.unsettled().rows().stream()
-                        .filter(id -> !tables.volumes().get(id).orElseThrow().deleted())
-                        .toList();
+                tables.unsettled().rows().stream().filter(id -> !row(id).deleted()).toList();
         assertEquals(rows.stream().map(VolumeRow::id).toList(), indexed);
         return rows.stream().map(VolumeRow::name).toList();
     }
@@ -335,9 +288,7 @@ class ClonesTest {
     @Test
     void aDeletedParentWithFewerMirrorsIsCopied() {
         cloned("db", "monday", "same");
-        catalog.submit(
-                new Command.CloneSnapshot(
-                        new UUID(7, 7), "db", "monday", "more", 0, new VolumePolicy(3, 1)));
+        catalog.submit(cloneSnapshot("db", "monday", "more", 3));
         assertEquals(List.of(), copying());
         done(new Command.DeleteSnapshot("db", "monday"));
         assertEquals(List.of("more"), copying());
@@ -355,7 +306,7 @@ class ClonesTest {
         catalog.submit(new Command.ConfigureVolume(db.id(), db.policy(), new VolumePolicy(1, 1)));
         VolumeId leaf = volume("leaf").id();
         assertTrue(view(catalog.ask(new Query.ReadVolume(leaf))).copiesOrigin());
-        assertTrue(catalog.tables().unsettled().rows().contains(leaf));
+        assertTrue(tables.unsettled().rows().contains(leaf));
     }
 
     @Test
@@ -367,13 +318,13 @@ class ClonesTest {
         done(new Command.DeleteSnapshot("db", "monday"));
         done(new Command.DeleteSnapshot("db", "tuesday"));
         for (int count = 3; count <= 225; count++) {
-            plan("db", "s" + count);
+            plannedSnapshot("db", "s" + count);
         }
         assertEquals(List.of(), copying());
 
-        plan("db", "s226");
+        plannedSnapshot("db", "s226");
         assertEquals(List.of("c"), copying(), "the snapshot with the fewest clones");
-        plan("db", "s227");
+        plannedSnapshot("db", "s227");
         assertEquals(List.of("a", "b", "c"), copying());
         done(new Command.DeleteVolume("c", true));
         done(new Command.DeleteSnapshot("db", "s3"));
@@ -388,19 +339,15 @@ class ClonesTest {
         done(new Command.RecordTrimmed(db));
         assertFalse(volume("db").trimmed(), "it is not deleted");
         done(new Command.DeleteVolume("db", true, true));
-        done(
-                new Command.ReleaseLease(
-                        db,
-                        holder(1, 1),
-                        catalog.tables().volumes().get(db).orElseThrow().lease().epoch()));
-        assertEquals(List.of(db), careful());
+        done(releaseLease(db, 1, row(db).lease().epoch()));
+        assertEquals(List.of(db), neglected(1, 2, 3));
 
-        catalog.ask(new Query.Heartbeat(server(3), 1, ABLE.withAbilities(ServerReport.ENCRYPTION)));
-        assertEquals(List.of(), careful(), "an older server would not trim it");
-        catalog.ask(new Query.Heartbeat(server(3), 1, ABLE));
+        reportLevel(3, ServerReport.ENCRYPTION);
+        assertEquals(List.of(), neglected(1, 2, 3), "an older server would not trim it");
+        heartbeat(3, ABLE);
 
         done(new Command.RecordTrimmed(db));
-        assertEquals(List.of(), careful());
+        assertEquals(List.of(), neglected(1, 2, 3));
     }
 
     @Test
@@ -412,13 +359,8 @@ class ClonesTest {
         assertEquals(List.of(), status().problems());
 
         ExtentRow extent = view(catalog.ask(new Query.ReadVolume(db))).extents().getFirst();
-        catalog.submit(
-                Cluster.changeMembers(
-                        new Command.RemoveMember(
-                                extent.id(),
-                                acquire(db),
-                                extent.setVersion(),
-                                extent.mirrors().getFirst())));
+        forceLease(db, 1);
+        removeMember(extent.mirrors().getFirst());
 
         assertEquals(1, status().volumesDegraded());
         assertEquals(
@@ -427,24 +369,13 @@ class ClonesTest {
                 status().problems().stream().map(Problem::message).toList());
     }
 
-    private Answer.Status status() {
-        return assertInstanceOf(Answer.Status.class, catalog.ask(new Query.ShowStatus()));
-    }
-
     @Test
     void flatteningIsRefusedWhileAServerWouldIgnoreIt() {
         VolumeRow test = cloned("db", "monday", "test");
-        catalog.ask(new Query.Heartbeat(server(3), 1, ABLE.withAbilities(ServerReport.ENCRYPTION)));
-        assertEquals(ErrorCode.WRONG_VERSION, refused(new Command.FlattenVolume(test.id())));
+        reportLevel(3, ServerReport.ENCRYPTION);
+        refused(ErrorCode.WRONG_VERSION, new Command.FlattenVolume(test.id()));
         assertEquals(List.of(), copying());
         done(new Command.FlattenVolume(volume("db").id())); // not a clone
-    }
-
-    private List<VolumeId> careful() {
-        return List.of(1, 2, 3).stream()
-                .map(n -> catalog.ask(new Query.ListNeglected(server(n))))
-                .flatMap(a -> ((Answer.Volumes) a).volumes().stream().map(VolumeRow::id))
-                .toList();
     }
 
     private static Command keepingSnapshots(String volume) {
@@ -452,30 +383,27 @@ class ClonesTest {
     }
 
     private List<String> listed(boolean retained) {
-        Answer answer = catalog.ask(new Query.ListVolumes(false, VolumeSelection.ALL, retained));
-        return ((Answer.Volumes) answer).volumes().stream().map(VolumeRow::name).toList();
+        return volumeNames(new Query.ListVolumes(false, VolumeSelection.ALL, retained));
     }
 
     @Test
     void keptSnapshotsOutliveTheirVolumeWhichGoesWithTheLastOfThem() {
         take("db", "tuesday");
-        plan("db", "pending");
+        plannedSnapshot("db", "pending");
         done(keepingSnapshots("db"));
 
         assertEquals(List.of(), listed(false));
         assertEquals(List.of("db"), listed(true));
-        assertEquals(0, catalog.tables().tally().volumes());
+        assertEquals(0, tables.tally().volumes());
         assertInstanceOf(Answer.Rejected.class, catalog.ask(new Query.ShowVolume("db")));
         assertEquals(
                 List.of("monday", "tuesday"),
                 view(catalog.ask(new Query.ShowVolume("db", true))).namedSnapshots().stream()
                         .map(SnapshotRow::name)
                         .toList());
-        assertEquals(ErrorCode.NOT_FOUND, refused(keepingSnapshots("db")));
-        assertEquals(
-                ErrorCode.NOT_FOUND,
-                refused(Cluster.planSnapshot(new UUID(0xA, 99), "db", "late", 0)));
-        assertEquals(ErrorCode.ALREADY_EXISTS, refused(clone("db", "monday", "db", 0)));
+        refused(ErrorCode.NOT_FOUND, keepingSnapshots("db"));
+        refused(ErrorCode.NOT_FOUND, Cluster.planSnapshot(new UUID(0xA, 99), "db", "late", 0));
+        refused(ErrorCode.ALREADY_EXISTS, clone("db", "monday", "db", 0));
 
         cloned("db", "monday", "restored");
         done(new Command.DeleteSnapshot("db", "monday"));
@@ -483,18 +411,18 @@ class ClonesTest {
         done(new Command.DeleteSnapshot("db", "tuesday"));
         assertEquals(List.of("restored"), listed(true), "the name is free");
         done(new Command.DeleteVolume("restored", true));
-        assertEquals(List.of(), catalog.tables().volumes().rows());
-        assertEquals(List.of(), catalog.tables().locations().rows());
+        assertEquals(List.of(), tables.volumes().rows());
+        assertEquals(List.of(), tables.locations().rows());
     }
 
     @Test
     void keptSnapshotsAreDeletedTogetherOnRequest() {
         take("db", "tuesday");
-        assertEquals(ErrorCode.INVALID, refused(new Command.DeleteVolume("db", true, true, true)));
+        refused(ErrorCode.INVALID, new Command.DeleteVolume("db", true, true, true));
         done(keepingSnapshots("db"));
         done(new Command.DeleteVolume("db", false, true));
-        assertEquals(List.of(), catalog.tables().volumes().rows());
-        assertEquals(List.of(), catalog.tables().names().rows());
+        assertEquals(List.of(), tables.volumes().rows());
+        assertEquals(List.of(), tables.names().rows());
     }
 
     @Test
@@ -502,32 +430,19 @@ class ClonesTest {
         VolumeRow db = volume("db");
         done(keepingSnapshots("db"));
         done(new Command.RecordTrimmed(db.id()));
-        assertEquals(List.of(db.id()), replanned(), "its coordinator must drop the clients");
-        catalog.submit(new Command.ReleaseLease(db.id(), holder(1, 1), db.lease().epoch()));
-        assertEquals(List.of(), catalog.tables().unsettled().rows());
+        assertEquals(List.of(db.id()), replanned(1), "its coordinator must drop the clients");
+        catalog.submit(releaseLease(db.id(), 1, db.lease().epoch()));
+        assertEquals(List.of(), tables.unsettled().rows());
 
-        MemoryTables copy = new MemoryTables();
-        TableCopy.read(catalog.tables(), row -> TableCopy.put(copy, row));
-        TableCopy.complete(copy);
+        Tables copy = imported();
         assertEquals(Optional.of(db.id()), copy.names().get("db"));
         assertEquals(0, copy.tally().volumes());
     }
 
     @Test
     void keepingSnapshotsNeedsPeersThatKnowIt() {
-        GroupState mixed =
-                new GroupState(
-                        List.of("old"),
-                        "old",
-                        0,
-                        Duration.ZERO,
-                        new Observed(Map.of(), Set.of(), Map.of("old", 6)));
-        Plan.Answered plan =
-                assertInstanceOf(
-                        Plan.Answered.class,
-                        Planner.plan(catalog.tables(), mixed, keepingSnapshots("db")));
-        assertEquals(
-                ErrorCode.WRONG_VERSION,
-                assertInstanceOf(Answer.Rejected.class, plan.answer()).code());
+        GroupState mixed = Cluster.group(Map.of(), Map.of("old", 6));
+        Plan plan = Planner.plan(tables, mixed, keepingSnapshots("db"));
+        assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(plan)));
     }
 }

@@ -1,8 +1,9 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
@@ -37,18 +38,7 @@ class CompressionSettingTest {
     void aCloneInheritsTheSettingAndServersSeeEachChange() {
         cluster.accepted(set("zstd"));
         cluster.snapshot(db);
-        VolumeId clone =
-                Cluster.view(
-                                cluster.accepted(
-                                        new Command.CloneSnapshot(
-                                                UUID.randomUUID(),
-                                                "db",
-                                                "s",
-                                                "clone",
-                                                0,
-                                                new VolumePolicy(3, 1))))
-                        .volume()
-                        .id();
+        VolumeId clone = cluster.volumeAfter(cloneSnapshot("db", "s", "clone", 3)).id();
         Query query = new Query.ShowCompression(List.of(db, clone, new VolumeId(99)));
         assertEquals(
                 new Answer.CompressedVolumes(1, List.of(db, clone), List.of()),
@@ -74,11 +64,8 @@ class CompressionSettingTest {
     @Test
     void refusesUnknownValuesAndOlderServers() {
         cluster.refused(ErrorCode.INVALID, set("lz4"));
-        cluster.catalog.ask(
-                new Query.Heartbeat(Cluster.server(2), 1, Cluster.ABLE.withAbilities(7)));
-        assertTrue(
-                cluster.refused(ErrorCode.WRONG_VERSION, set("zstd"))
-                        .contains("without compression"));
+        cluster.reportLevel(2, 7);
+        cluster.refused(ErrorCode.WRONG_VERSION, "without compression", set("zstd"));
         cluster.accepted(set("off"));
         assertEquals(Map.of(), cluster.row(db).labels());
     }
@@ -125,13 +112,8 @@ class CompressionSettingTest {
         WrappedKey key =
                 new WrappedKey(new UUID(1, 2), MasterId.parse("k:0123456789abcdef"), "c2VhbGVk");
         Command create =
-                new Command.CreateVolume(
-                                UUID.randomUUID(),
-                                "secret",
-                                1 << 20,
-                                0,
-                                new VolumePolicy(3, 1).withKey(Optional.of(key)))
+                createVolume("secret", 1 << 20, new VolumePolicy(3, 1).withKey(Optional.of(key)))
                         .withLabels(Map.of(VolumeCompression.LABEL, "zstd"));
-        assertTrue(cluster.refused(ErrorCode.INVALID, create).contains("dm-crypt"));
+        cluster.refused(ErrorCode.INVALID, "dm-crypt", create);
     }
 }

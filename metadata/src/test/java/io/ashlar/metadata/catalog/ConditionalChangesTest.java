@@ -35,7 +35,7 @@ class ConditionalChangesTest {
 
     @Test
     void aLeaseOrAnotherVolumeDoesNotFailTheCondition() {
-        Event snapshot = cluster.plan(ifUnchanged(ApiCluster.planSnapshot("db", "s")));
+        Event snapshot = cluster.plan(ifUnchanged(Cluster.planSnapshot("db", "s")));
         cluster.attach(db);
         cluster.make("other");
         assertTrue(cluster.applies(snapshot));

@@ -1,22 +1,18 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.catalog;
-import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.register;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
-import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.CoordinatorChoice;
-import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
@@ -27,14 +23,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class CoordinatorChoiceTest {
+class CoordinatorChoiceTest extends CatalogFixture {
 
-    private final Catalog catalog = catalog(3);
+    @BeforeEach
+    void begin() {
+        registerServers(3);
+    }
 
     private List<ServerRow> servers() {
-        return catalog.tables().servers().rows();
+        return tables.servers().rows();
     }
 
     private ServerId choose(long volume, int position) {
@@ -100,7 +100,7 @@ class CoordinatorChoiceTest {
         for (long id = 1; id <= 10; id++) {
             assertEquals(List.of(server(4), server(2), server(3), server(1)), ranked(id));
         }
-        catalog.submit(new Command.DrainServer(server(4), true));
+        drainServer(4);
         assertEquals(List.of(server(2), server(3), server(1), server(4)), ranked(1));
     }
 
@@ -116,8 +116,8 @@ class CoordinatorChoiceTest {
     void spreadsTheVolumesOfADrainingServer() {
         List<ServerId> targets = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
-            VolumeId id = view(catalog.submit(createVolume("v" + i, GIB, 3))).volume().id();
-            catalog.submit(new Command.AcquireLease(id, holder(1, 1), false));
+            VolumeId id = addVolume("v" + i, GIB, 3).volume().id();
+            catalog.submit(acquireLease(id, 1));
             targets.add(
                     ((Answer.Handover)
                                     catalog.ask(new Query.WantHandover("v" + i, Optional.empty())))
@@ -129,27 +129,14 @@ class CoordinatorChoiceTest {
     @Test
     void spreadsBackgroundWorkOverServersThatDoNotDrain() {
         for (int i = 0; i < 60; i++) {
-            VolumeView view = view(catalog.submit(createVolume("v" + i, GIB, 3)));
-            catalog.submit(new Command.AcquireLease(view.volume().id(), holder(1, 1), false));
-            LocationRow stale =
-                    view.locations().values().stream()
-                            .filter(at -> at.server().equals(server(3)))
-                            .findFirst()
-                            .orElseThrow();
-            catalog.submit(
-                    Cluster.changeMembers(
-                            new Command.RemoveMember(stale.extent(), 1, 1, stale.mirror())));
-            catalog.submit(new Command.ReleaseLease(view.volume().id(), holder(1, 1), 1));
+            VolumeView view = addVolume("v" + i, GIB, 3);
+            catalog.submit(acquireLease(view.volume().id(), 1));
+            removeMember(mirrorOnServer(view.extents().getFirst().id(), 3));
+            catalog.submit(releaseLease(view.volume().id(), 1, 1));
         }
-        assertEquals(60, work(1) + work(2));
-        assertEquals(30, work(1), 2);
-        catalog.submit(new Command.DrainServer(server(1), true));
-        assertEquals(60, work(2));
-    }
-
-    private int work(int server) {
-        return ((Answer.Volumes) catalog.ask(new Query.ListNeglected(server(server))))
-                .volumes()
-                .size();
+        assertEquals(60, neglected(1).size() + neglected(2).size());
+        assertEquals(30, neglected(1).size(), 2);
+        drainServer(1);
+        assertEquals(60, neglected(2).size());
     }
 }

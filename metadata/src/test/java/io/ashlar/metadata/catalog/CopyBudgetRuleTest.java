@@ -1,14 +1,10 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
-import static io.ashlar.metadata.catalog.Cluster.catalog;
-import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
@@ -20,26 +16,21 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class CopyBudgetRuleTest {
+class CopyBudgetRuleTest extends CatalogFixture {
     private static final int SERVERS = 20;
     private static final long BUDGET = 1000L << 20;
-    private final Catalog catalog = catalog(SERVERS);
 
     @BeforeEach
     void setABudget() {
+        registerServers(SERVERS);
         catalog.submit(new Command.Configure(new ClusterSettings(BUDGET, Duration.ofMinutes(10))));
-    }
-
-    private long heartbeat(int server, ServerReport report) {
-        return ((Answer.Heard) catalog.ask(new Query.Heartbeat(server(server), 1, report)))
-                .copyBytesPerSecond();
     }
 
     /**
      * Returns all shares once the leader has every report. The first servers report {@code first}.
      */
     private List<Long> shares(int count, ServerReport first) {
-        IntFunction<Long> beat = n -> heartbeat(n, n <= count ? first : ABLE);
+        IntFunction<Long> beat = n -> heartbeat(n, n <= count ? first : ABLE).copyBytesPerSecond();
         IntStream.rangeClosed(1, SERVERS).forEach(n -> assertTrue(beat.apply(n) > 0));
         return IntStream.rangeClosed(1, SERVERS).mapToObj(beat).toList();
     }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog;
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.assertRefused;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
@@ -15,7 +16,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceClass.Source;
 import io.ashlar.metadata.model.LocationRow;
@@ -24,19 +24,17 @@ import io.ashlar.metadata.model.VolumeRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests device classes. Servers 1 and 2 have an "nvme" device, and servers 3 to 5 an "hdd". */
-class DeviceClassTest {
-
-    private final Catalog catalog = Cluster.catalog(5);
+class DeviceClassTest extends CatalogFixture {
 
     @BeforeEach
     void classify() {
+        registerServers(5);
         for (int n = 1; n <= 5; n++) {
-            catalog.ask(new Query.Heartbeat(server(n), 1, ABLE));
+            heartbeat(n, ABLE);
             assertEquals(new Answer.Done(), set(n, n <= 2 ? "nvme" : "hdd", Source.DETECTION));
         }
     }
@@ -47,13 +45,7 @@ class DeviceClassTest {
     }
 
     private String classOf(int n) {
-        return catalog.tables()
-                .devices()
-                .get(device(n))
-                .orElseThrow()
-                .deviceClass()
-                .orElseThrow()
-                .name();
+        return tables.devices().get(device(n)).orElseThrow().deviceClass().orElseThrow().name();
     }
 
     private static VolumePolicy policy(int mirrors, String name) {
@@ -61,23 +53,18 @@ class DeviceClassTest {
     }
 
     private Answer create(long size, VolumePolicy policy) {
-        return catalog.submit(new Command.CreateVolume(new UUID(1, 1), "db", size, 0, policy));
+        return catalog.submit(createVolume("db", size, policy));
     }
 
     private Set<DeviceId> devicesInUse() {
-        return catalog.tables().locations().rows().stream()
-                .map(LocationRow::device)
-                .collect(toSet());
+        return tables.locations().rows().stream().map(LocationRow::device).collect(toSet());
     }
 
     @Test
     void creationAndGrowthUseOnlyTheClass() {
         VolumeRow row = view(create(64 * GIB, policy(2, "NVMe"))).volume();
         assertEquals(
-                256 * GIB,
-                view(catalog.submit(new Command.GrowVolume(row.id(), 256 * GIB)))
-                        .volume()
-                        .sizeBytes());
+                256 * GIB, volumeAfter(new Command.GrowVolume(row.id(), 256 * GIB)).sizeBytes());
         assertEquals(Set.of(device(1), device(2)), devicesInUse());
     }
 
@@ -88,23 +75,21 @@ class DeviceClassTest {
                 "existing classes: hdd, nvme",
                 create(GIB, policy(1, "tape")));
         assertRefused(ErrorCode.UNPLACEABLE, "of class 'nvme'", create(GIB, policy(3, "nvme")));
-        assertEquals(List.of(), catalog.tables().volumes().rows());
+        assertEquals(List.of(), tables.volumes().rows());
     }
 
     @Test
     void aVolumeCannotChangeToAClassThatCannotHoldIt() {
         VolumeRow row = view(create(1200 * GIB, policy(2, "hdd"))).volume();
-        assertRefused(
+        refused(
                 ErrorCode.UNPLACEABLE,
                 "no device has that class",
-                catalog.submit(
-                        new Command.ConfigureVolume(row.id(), row.policy(), policy(2, "tape"))));
-        assertRefused(
+                new Command.ConfigureVolume(row.id(), row.policy(), policy(2, "tape")));
+        refused(
                 ErrorCode.NO_SPACE,
                 "of class 'nvme'",
-                catalog.submit(
-                        new Command.ConfigureVolume(row.id(), row.policy(), policy(2, "nvme"))));
-        assertEquals(List.of(row), catalog.tables().volumes().rows());
+                new Command.ConfigureVolume(row.id(), row.policy(), policy(2, "nvme")));
+        assertEquals(List.of(row), tables.volumes().rows());
     }
 
     @Test
@@ -122,7 +107,7 @@ class DeviceClassTest {
         set(1, "fast", Source.CONFIGURATION);
         assertEquals("fast", classOf(1));
         set(1, "gold", Source.OPERATOR);
-        catalog.submit(new Command.ExpireServer(server(1), 1));
+        expire(1);
         assertInstanceOf(Answer.Registered.class, catalog.submit(register(1, 2)));
         set(1, "fast", Source.CONFIGURATION);
         set(1, "nvme", Source.DETECTION);

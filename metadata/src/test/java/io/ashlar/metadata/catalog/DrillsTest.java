@@ -1,6 +1,13 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.assertContains;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
+import static io.ashlar.metadata.catalog.Cluster.enterMaintenance;
+import static io.ashlar.metadata.catalog.Cluster.observed;
+import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
+import static io.ashlar.metadata.catalog.Cluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -26,22 +33,19 @@ import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.NewsKind;
-import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.metadata.table.Schema;
-import io.ashlar.metadata.table.TablesView;
+import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -57,37 +61,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Restore drills in the tables: when they are due, and the life of their temporary volumes. */
-class DrillsTest {
+class DrillsTest extends CatalogFixture {
 
-    private static final Answer DONE = new Answer.Done();
     private static final long CAPACITY = 100 * GIB;
     private static final Optional<Period> WEEKLY = Optional.of(Period.parse("7d"));
     private static final MasterId MASTER = new MasterId("2026", "0123456789abcdef");
     private static final WrappedKey KEY = new WrappedKey(new UUID(3, 4), MASTER, "c2VhbGVk");
 
-    private long now = Instant.parse("2026-12-23T13:10:00Z").toEpochMilli();
-    private final Catalog catalog = new Catalog(Cluster.ID, Duration.ofSeconds(2), () -> now);
-    private final TablesView tables = catalog.tables();
     private final Map<ServerId, ServerReport> reports = new HashMap<>();
     private final VolumeId db;
     private final long job;
 
     DrillsTest() {
+        now = Instant.parse("2026-12-23T13:10:00Z").toEpochMilli();
         for (int n = 1; n <= 3; n++) {
             accepted(Cluster.register(n, 1, "zone-" + n, CAPACITY));
             report(n, CAPACITY);
         }
-        db =
-                Cluster.view(
-                                accepted(
-                                        new Command.CreateVolume(
-                                                UUID.randomUUID(),
-                                                "db",
-                                                8 * GIB,
-                                                4 * GIB,
-                                                new VolumePolicy(2, 1).withKey(Optional.of(KEY)))))
-                        .volume()
-                        .id();
+        VolumePolicy policy = new VolumePolicy(2, 1).withKey(Optional.of(KEY));
+        db = volumeAfter(createVolume("db", 8 * GIB, 4 * GIB, policy)).id();
         job = ((Answer.Jobs) accepted(schedule(WEEKLY))).jobs().getFirst().id();
         accepted(new Command.RegisterRunner(1, "r1"));
         accepted(new Command.RegisterRunner(2, "r2"));
@@ -103,29 +95,9 @@ class DrillsTest {
     }
 
     private void report(int n, long free) {
-        ServerReport report =
-                new ServerReport(
-                                "",
-                                List.of(),
-                                List.of(
-                                        new ServerReport.DeviceSpace(
-                                                Cluster.device(n), CAPACITY - free, free)))
-                        .withAbilities(ServerReport.ABILITIES)
-                        .withMasterKeys(Set.of(MASTER));
+        ServerReport report = spaceReport(n, CAPACITY - free, free).withMasterKeys(Set.of(MASTER));
         reports.put(Cluster.server(n), report);
-        catalog.ask(new Query.Heartbeat(Cluster.server(n), 1, report));
-    }
-
-    private Answer accepted(Command command) {
-        Answer answer = catalog.submit(command);
-        assertFalse(answer instanceof Answer.Rejected, answer::toString);
-        return answer;
-    }
-
-    private String refused(ErrorCode code, Command command) {
-        Answer.Rejected why = assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
-        assertEquals(code, why.code(), why.message());
-        return why.message();
+        heartbeat(n, report);
     }
 
     private void pass(Duration time) {
@@ -171,44 +143,30 @@ class DrillsTest {
                 .toList();
     }
 
-    private Answer.Status status() {
-        return (Answer.Status) catalog.ask(new Query.ShowStatus());
-    }
-
     private String problem() {
-        return status().problems().stream()
-                .filter(problem -> problem.kind().equals(ProblemKind.DRILL.id()))
+        return problemsOf(ProblemKind.DRILL.id()).stream()
                 .map(Problem::message)
                 .collect(Collectors.joining());
     }
 
-    private List<NewsKind> events() {
-        return tables.news().rows().stream()
-                .map(NewsRow::kind)
-                .filter(kind -> kind.name().startsWith("DRILL"))
-                .toList();
-    }
-
     private List<Command> stops() {
-        return new SpaceRelief().due(tables, new Observed(reports, Set.of(), Map.of()), 0);
+        return new SpaceRelief().due(tables, observed(reports), 0);
     }
 
     @Test
     void theFirstDrillFollowsTheFirstBackupAndTheNextComesAPeriodLater() {
         assertFalse(isOffered(1));
-        assertTrue(
-                refused(ErrorCode.CONFLICT, new Command.RequestDrill(job, 0))
-                        .contains("ashlar backup run db"));
+        refused(ErrorCode.CONFLICT, "ashlar backup run db", new Command.RequestDrill(job, 0));
         backUp();
         assertTrue(isOffered(1));
         assertFalse(isOffered(3), "this runner has no session");
         DrillRun run = start();
         assertFalse(isOffered(2));
         refused(ErrorCode.CONFLICT, new Command.StartDrill(new DrillRun(job, 1, 2)));
-        assertEquals(DONE, catalog.submit(new Command.StartDrill(run)));
+        done(new Command.StartDrill(run));
         accepted(new Command.EndDrill(run, "", false));
-        assertEquals(DONE, catalog.submit(new Command.EndDrill(run, "", false)));
-        assertEquals(List.of(NewsKind.DRILL_SUCCEEDED), events());
+        done(new Command.EndDrill(run, "", false));
+        assertEquals(List.of(NewsKind.DRILL_SUCCEEDED), eventKinds("DRILL.*"));
 
         pass(Duration.ofDays(7).minusSeconds(1));
         assertFalse(isOffered(1));
@@ -229,11 +187,9 @@ class DrillsTest {
     @Test
     void backupsOfAnEarlierReleasesRunnerDoNotCountAsDrills() {
         pass(Duration.ofDays(15));
-        assertTrue(problem().contains("has not made a backup yet"), problem());
+        assertContains(problem(), "has not made a backup yet");
         backUp();
-        assertTrue(
-                problem().contains("is overdue (every 1w): no runner is free to run it"),
-                problem());
+        assertContains(problem(), "is overdue (every 1w): no runner is free to run it");
     }
 
     @Test
@@ -243,21 +199,16 @@ class DrillsTest {
         backUp();
         accepted(schedule(Optional.of(Period.parse("1d"))));
         DrillRun second = start();
-        assertTrue(
-                problem()
-                        .contains(
-                                "a pack is missing; make a new backup with 'ashlar backup run db --store /backups'"),
-                problem());
+        assertContains(
+                problem(),
+                "a pack is missing; make a new backup with 'ashlar backup run db --store /backups'");
         accepted(new Command.EndDrill(second, "the store hangs", false));
-        assertTrue(
-                problem()
-                        .contains("the store hangs; an earlier drill found that a pack is missing"),
-                problem());
+        assertContains(problem(), "the store hangs; an earlier drill found that a pack is missing");
         accepted(new Command.EndDrill(start(), "", false));
         assertEquals("", problem());
         assertEquals(
                 List.of(NewsKind.DRILL_FAILED, NewsKind.DRILL_FAILED, NewsKind.DRILL_SUCCEEDED),
-                events());
+                eventKinds("DRILL.*"));
     }
 
     @Test
@@ -273,7 +224,7 @@ class DrillsTest {
             pass(Duration.ofSeconds(5));
             assertTrue(isOffered(1));
         }
-        assertEquals(List.of(NewsKind.DRILL_FAILED), events());
+        assertEquals(List.of(NewsKind.DRILL_FAILED), eventKinds("DRILL.*"));
     }
 
     @Test
@@ -287,7 +238,7 @@ class DrillsTest {
         accepted(schedule(Optional.empty()));
         pass(Duration.ofDays(100));
         assertFalse(isOffered(1));
-        assertTrue(problem().contains("no key"), problem());
+        assertContains(problem(), "no key");
         refused(ErrorCode.INVALID, schedule(Optional.of(Period.parse("367d"))));
     }
 
@@ -312,8 +263,7 @@ class DrillsTest {
         ServerReport current = Objects.requireNonNull(reports.get(old));
         catalog.ask(new Query.Heartbeat(old, 1, current.withAbilities(4)));
 
-        String refusal = refused(ErrorCode.WRONG_VERSION, creation(run, GIB));
-        assertTrue(refusal.contains(old.toString()), refusal);
+        refused(ErrorCode.WRONG_VERSION, old.toString(), creation(run, GIB));
 
         catalog.ask(new Query.Heartbeat(old, 1, current.withAbilities(5)));
         accepted(creation(run, GIB));
@@ -325,10 +275,7 @@ class DrillsTest {
         VolumeRow volume = startWithVolume().volume();
         String name = volume.name();
 
-        assertEquals(
-                List.of("db"),
-                ((Answer.Volumes) catalog.ask(new Query.ListVolumes()))
-                        .volumes().stream().map(VolumeRow::name).toList());
+        assertEquals(List.of("db"), volumeNames(new Query.ListVolumes()));
         assertEquals(1, status().volumes());
         assertEquals(List.of(new Quota(8 * GIB, 1)), tables.prefixUsage().rows());
         assertEquals(List.of(1L), tables.table(Schema.KEY_USE).rows());
@@ -346,8 +293,7 @@ class DrillsTest {
                         Cluster.planSnapshot(UUID.randomUUID(), name, "s", now))) {
             refused(ErrorCode.NOT_FOUND, command);
         }
-        assertEquals(
-                DONE, catalog.submit(new Command.DeleteDrillVolume(row().run().orElseThrow(), db)));
+        done(new Command.DeleteDrillVolume(row().run().orElseThrow(), db));
         assertEquals(2, tables.volumes().rows().size());
     }
 
@@ -356,10 +302,7 @@ class DrillsTest {
         Map<String, String> gold = Map.of("tier", "gold");
         accepted(new Command.SetLabels("db", gold, Set.of()));
         startWithVolume();
-        accepted(
-                new Command.SetSelector(
-                        gold,
-                        ScheduleSettings.ofSnapshots(new Recurrence(Period.parse("1h"), 0), 1)));
+        accepted(snapshotSelector(gold, Period.parse("1h")));
         accepted(new Command.ApplySelectors());
         assertEquals(
                 List.of(List.of(db)),
@@ -373,13 +316,9 @@ class DrillsTest {
         List.of(1, 2, 3).forEach(n -> report(n, 10 * GIB));
         assertEquals(List.of(Cluster.server(4)), servers(startWithVolume()));
 
-        accepted(
-                new Command.EnterMaintenance(
-                        Cluster.server(4),
-                        Duration.ofHours(1),
-                        MaintenanceWindow.Check.SPARE_COPY));
+        accepted(enterMaintenance(4, MaintenanceWindow.Check.SPARE_COPY));
         accepted(new Command.ExitMaintenance(Cluster.server(4)));
-        accepted(new Command.ExpireServer(Cluster.server(4), 1));
+        expire(4);
         assertEquals(new Answer.Outages(0, 0), catalog.ask(new Query.CountOutages()));
         assertEquals(0, status().extentsBelowPolicy());
         assertFalse(
@@ -394,25 +333,20 @@ class DrillsTest {
         report(2, 10 * GIB);
         report(3, 12 * GIB);
         String why = refused(ErrorCode.NO_SPACE, creation(run, 2 * GIB));
-        assertTrue(
-                why.contains("no room for a temporary copy of volume 'db'")
-                        && why.contains("kept for clients"),
-                why);
+        assertContains(why, "no room for a temporary copy of volume 'db'", "kept for clients");
 
         report(1, 12 * GIB);
         assertEquals(
                 List.of(Cluster.server(1), Cluster.server(3)),
                 servers(Cluster.view(accepted(creation(run, 2 * GIB)))));
-        assertFalse(
-                SpaceRule.of(tables, new Observed(reports, Set.of(), Map.of()).view())
-                        .fits(Cluster.device(1), 1));
+        assertFalse(SpaceRule.of(tables, observed(reports).view()).fits(Cluster.device(1), 1));
         assertEquals(List.of(), stops());
 
         report(2, GIB);
         assertEquals(List.of(), stops(), "the drill has nothing on this device");
         report(3, 6 * GIB);
         stops().forEach(this::accepted);
-        assertTrue(problem().contains("clients need the remaining space"), problem());
+        assertContains(problem(), "clients need the remaining space");
         assertEquals(1, tables.volumes().rows().size());
     }
 
@@ -424,7 +358,7 @@ class DrillsTest {
         assertEquals(List.of(), stops());
         List.of(1, 2, 3).forEach(n -> report(n, 9 * GIB));
         stops().forEach(this::accepted);
-        assertTrue(problem().contains("the repair of a volume waits for space"), problem());
+        assertContains(problem(), "the repair of a volume waits for space");
     }
 
     enum Ending {
@@ -443,7 +377,7 @@ class DrillsTest {
         List<Usage> before = tables.usage().rows();
         VolumeId temporary = startWithVolume().volume().id();
         DrillRun run = row().run().orElseThrow();
-        accepted(new Command.AcquireLease(temporary, Cluster.holder(1, 1), false));
+        accepted(acquireLease(temporary, 1));
 
         accepted(
                 switch (ending) {
@@ -470,9 +404,7 @@ class DrillsTest {
     @Test
     void importedTablesStillHideTheVolumeAndDeleteItWithItsRunner() {
         VolumeId temporary = startWithVolume().volume().id();
-        MemoryTables imported = new MemoryTables();
-        TableCopy.read(tables, row -> TableCopy.put(imported, row));
-        TableCopy.complete(imported);
+        Tables imported = imported();
         assertEquals(List.of(db), imported.names().rows());
 
         Applier.apply(

@@ -1,7 +1,11 @@
 package io.ashlar.metadata.catalog;
 
-import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.refusal;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -16,7 +20,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Optional;
@@ -26,27 +29,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests when an encrypted volume can be created, and which servers may coordinate it. */
-class EncryptionTest {
+class EncryptionTest extends CatalogFixture {
 
     private static final MasterId OLD = new MasterId("2026", "0123456789abcdef");
     private static final MasterId NEW = new MasterId("2027", "fedcba9876543210");
     private static final VolumePolicy PLAIN = new VolumePolicy(3, 1);
 
-    private final Catalog catalog = Cluster.catalog(3);
-
     @BeforeEach
     void theFirstServerHasNoKey() {
+        registerServers(3);
         hear(1, Set.of());
         hear(2, Set.of(OLD));
         hear(3, Set.of(OLD));
     }
 
     private void hear(int server, Set<MasterId> keys) {
-        hear(server, Cluster.ABLE.withMasterKeys(keys));
-    }
-
-    private void hear(int server, ServerReport report) {
-        catalog.ask(new Query.Heartbeat(server(server), 1, report));
+        heartbeat(server, Cluster.ABLE.withMasterKeys(keys));
     }
 
     private static VolumePolicy encrypted(MasterId master) {
@@ -54,12 +52,11 @@ class EncryptionTest {
     }
 
     private Answer create(String name, VolumePolicy policy) {
-        return catalog.submit(
-                new Command.CreateVolume(new UUID(3, name.hashCode()), name, 1 << 30, 0, policy));
+        return catalog.submit(createVolume(name, GIB, policy));
     }
 
     private Answer acquire(VolumeId volume, int server) {
-        return catalog.submit(new Command.AcquireLease(volume, holder(server, 1), false));
+        return catalog.submit(acquireLease(volume, server));
     }
 
     @Test
@@ -71,7 +68,7 @@ class EncryptionTest {
 
     @Test
     void isMadeOnlyIfAllServersKnowEncryption() {
-        hear(1, ServerReport.NONE.withAbilities(ServerReport.PUBLICATIONS));
+        reportLevel(1, ServerReport.PUBLICATIONS);
         assertEquals(ErrorCode.WRONG_VERSION, refusal(create("secret", encrypted(OLD))));
         assertInstanceOf(Answer.Volume.class, create("plain", PLAIN));
     }
@@ -94,7 +91,7 @@ class EncryptionTest {
     @Test
     void neverGoesToAServerThatWouldNotEncrypt() {
         VolumeId secret = Cluster.view(create("secret", encrypted(OLD))).volume().id();
-        hear(2, ServerReport.NONE.withAbilities(ServerReport.PUBLICATIONS));
+        reportLevel(2, ServerReport.PUBLICATIONS);
         assertEquals(ErrorCode.WRONG_VERSION, refusal(acquire(secret, 2)));
     }
 
@@ -107,30 +104,16 @@ class EncryptionTest {
         hear(2, Set.of(OLD, NEW));
         assertEquals(ErrorCode.LOCKED, refusal(catalog.submit(rekey)), "the third could not");
         hear(3, Set.of(OLD, NEW));
-        assertEquals(false, Cluster.view(catalog.submit(rekey)).volume().outgrown());
-        assertEquals(
-                ErrorCode.INVALID,
-                refusal(
-                        catalog.submit(
-                                new Command.ConfigureVolume(secret, encrypted(NEW), PLAIN))));
+        assertEquals(false, volumeAfter(rekey).outgrown());
+        refused(ErrorCode.INVALID, new Command.ConfigureVolume(secret, encrypted(NEW), PLAIN));
     }
 
     @Test
     void aCloneHasTheKeyOfItsOrigin() {
         VolumeId secret = Cluster.view(create("secret", encrypted(OLD))).volume().id();
         acquire(secret, 2);
-        catalog.submit(Cluster.planSnapshot(new UUID(4, 4), "secret", "monday", 1));
-        VolumeView view = Cluster.view(catalog.ask(new Query.ShowVolume("secret")));
-        catalog.submit(
-                new Command.SnapshotTaken(
-                        secret,
-                        view.snapshots().getFirst().id(),
-                        1,
-                        Cluster.cuts(view.volume(), 1, 9)));
-        Answer clone =
-                catalog.submit(
-                        new Command.CloneSnapshot(
-                                new UUID(5, 5), "secret", "monday", "heir", 0, PLAIN));
+        takeAt(plannedSnapshot("secret", "monday"), 9);
+        Answer clone = catalog.submit(cloneSnapshot("secret", "monday", "heir", 3));
         assertEquals(encrypted(OLD), Cluster.view(clone).volume().policy());
     }
 
@@ -141,17 +124,13 @@ class EncryptionTest {
         VolumeId secret = view.volume().id();
         ExtentRow extent = view.extents().getFirst();
         acquire(secret, 2);
-        catalog.submit(
-                Cluster.changeMembers(
-                        new Command.RemoveMember(extent.id(), 1, 1, extent.mirrors().getFirst())));
-        catalog.submit(new Command.ReleaseLease(secret, holder(2, 1), 1));
+        removeMember(extent.mirrors().getFirst());
+        catalog.submit(releaseLease(secret, 2, 1));
         catalog.submit(Cluster.register(4, 1));
         hear(2, Set.of());
         hear(3, Set.of());
         hear(4, Set.of(OLD));
 
-        Answer.Volumes work = (Answer.Volumes) catalog.ask(new Query.ListNeglected(server(4)));
-
-        assertEquals(List.of(secret), work.volumes().stream().map(VolumeRow::id).toList());
+        assertEquals(List.of(secret), neglected(4));
     }
 }

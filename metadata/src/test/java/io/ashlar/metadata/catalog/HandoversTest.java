@@ -1,9 +1,9 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.catalog;
-import static io.ashlar.metadata.catalog.Cluster.createVolume;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,16 +22,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class HandoversTest {
+class HandoversTest extends CatalogFixture {
 
-    private final Catalog catalog = catalog(3);
     private final Handovers handovers = new Handovers();
     private VolumeId volume = new VolumeId(1);
 
     @BeforeEach
     void serverOneHoldsAVolumeOfTwoMirrors() {
-        volume = view(catalog.submit(createVolume("v", GIB, 2))).volume().id();
-        catalog.submit(new Command.AcquireLease(volume, holder(1, 1), false));
+        registerServers(3);
+        volume = addVolume("v", GIB, 2).volume().id();
+        catalog.submit(acquireLease(volume, 1));
     }
 
     private Answer want(String name, Optional<ServerId> to) {
@@ -44,10 +44,7 @@ class HandoversTest {
 
     private List<Answer.Handover> told(int server, long seconds) {
         return handovers.of(
-                catalog.tables(),
-                Observed.NOTHING,
-                server(server),
-                TimeUnit.SECONDS.toNanos(seconds));
+                tables, Observed.NOTHING, server(server), TimeUnit.SECONDS.toNanos(seconds));
     }
 
     @Test
@@ -74,9 +71,9 @@ class HandoversTest {
     void refusesInvalidRequests() {
         assertEquals(ErrorCode.NOT_FOUND, refusal("w", Optional.empty()));
         assertEquals(ErrorCode.NOT_FOUND, refusal("v", Optional.of(new ServerId("server-9"))));
-        catalog.submit(new Command.ExpireServer(server(3), 1));
+        expire(3);
         assertEquals(ErrorCode.UNAVAILABLE, refusal("v", Optional.of(server(3))));
-        catalog.submit(new Command.ReleaseLease(volume, holder(1, 1), 1));
+        catalog.submit(releaseLease(volume, 1, 1));
         assertEquals(ErrorCode.CONFLICT, refusal("v", Optional.of(server(2))));
     }
 
@@ -87,9 +84,9 @@ class HandoversTest {
         assertEquals(List.of(), told(2, 1));
         assertEquals(List.of(handover), told(1, 1));
         assertEquals(List.of(handover), told(1, 2));
-        catalog.submit(new Command.ReleaseLease(volume, holder(1, 1), 1));
+        catalog.submit(releaseLease(volume, 1, 1));
         assertEquals(List.of(), told(1, 3));
-        catalog.submit(new Command.AcquireLease(volume, holder(1, 1), false));
+        catalog.submit(acquireLease(volume, 1));
         assertEquals(List.of(), told(1, 4));
     }
 
@@ -104,7 +101,7 @@ class HandoversTest {
     @Test
     void aServerThatDrainsIsToldToHandOverAllThatItHolds() {
         assertEquals(List.of(), told(1, 1));
-        catalog.submit(new Command.DrainServer(server(1), true));
+        drainServer(1);
         Answer.Handover first = told(1, 1).getFirst();
         assertEquals(List.of(volume, 1L), List.of(first.volume(), first.epoch()));
         assertEquals(List.of(), told(2, 1));
@@ -113,13 +110,13 @@ class HandoversTest {
         ServerId stays = told(1, 1).getFirst().to();
         assertTrue(!stays.equals(first.to()) && !stays.equals(server(1)), stays::toString);
 
-        catalog.submit(new Command.ReleaseLease(volume, holder(1, 1), 1));
+        catalog.submit(releaseLease(volume, 1, 1));
         assertEquals(List.of(), told(1, 1));
     }
 
     @Test
     void anOperatorsRequestComesFirst() {
-        catalog.submit(new Command.DrainServer(server(1), true));
+        drainServer(1);
         Answer.Handover chosen = (Answer.Handover) want("v", Optional.of(server(3)));
         handovers.want(chosen, 0);
         assertEquals(List.of(chosen), told(1, 1));
@@ -128,7 +125,7 @@ class HandoversTest {
     @Test
     void nothingIsHandedOverIfAllServersDrain() {
         for (int n = 1; n <= 3; n++) {
-            catalog.submit(new Command.DrainServer(server(n), true));
+            drainServer(n);
         }
         assertEquals(List.of(), told(1, 1));
         assertEquals(ErrorCode.UNAVAILABLE, refusal("v", Optional.empty()));
@@ -142,7 +139,7 @@ class HandoversTest {
     }
 
     private VolumeId lease(String name, long nonce) {
-        VolumeId id = view(catalog.submit(createVolume(name, GIB, 3))).volume().id();
+        VolumeId id = addVolume(name, GIB, 3).volume().id();
         assertInstanceOf(
                 Answer.LeaseGranted.class,
                 catalog.submit(new Command.AcquireLease(id, holder(1, nonce), false)));
@@ -157,7 +154,7 @@ class HandoversTest {
         catalog.submit(Cluster.register(1, 2));
         VolumeId used = lease("used", 2);
 
-        catalog.submit(new Command.DrainServer(server(1), true));
+        drainServer(1);
 
         assertEquals(List.of(used), told(1, 0).stream().map(Answer.Handover::volume).toList());
     }

@@ -1,12 +1,18 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.assertContains;
+import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.observed;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
@@ -33,6 +39,7 @@ import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
@@ -46,7 +53,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,16 +66,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the model of health. The simulator compares it with what clients get. */
-class HealthTest {
+class HealthTest extends CatalogFixture {
 
     private static final MasterId MASTER = new MasterId("2026", "0123456789abcdef");
 
-    private final Catalog catalog = Cluster.catalog(3);
     private final Map<Integer, ServerReport> reports = new HashMap<>();
     private final Set<Integer> down = new HashSet<>();
 
     @BeforeEach
     void everyServerReports() {
+        registerServers(3);
         for (int n = 1; n <= 3; n++) {
             free(n, GIB);
             checks(n, List.of(), List.of());
@@ -79,20 +85,14 @@ class HealthTest {
 
     private void report(int n, UnaryOperator<ServerReport> change) {
         reports.put(n, change.apply(reports.getOrDefault(n, ServerReport.NONE)));
-        catalog.ask(new Query.Heartbeat(server(n), 1, reports.get(n)));
+        heartbeat(n, reports.get(n));
     }
 
     private void free(int n, long bytes) {
         report(
                 n,
                 old ->
-                        new ServerReport(
-                                        "",
-                                        List.of(),
-                                        List.of(
-                                                new ServerReport.DeviceSpace(
-                                                        device(n), GIB, bytes)))
-                                .withAbilities(ServerReport.ABILITIES)
+                        spaceReport(n, GIB, bytes)
                                 .withMasterKeys(old.masterKeys())
                                 .withLoad(old.load()));
     }
@@ -117,72 +117,43 @@ class HealthTest {
             checks(
                     n,
                     List.of(),
-                    catalog.tables().locations().rows().stream()
+                    tables.locations().rows().stream()
                             .filter(at -> at.server().equals(server(n)))
                             .map(LocationRow::mirror)
                             .toList());
         }
     }
 
-    private void expire(int n) {
+    @Override
+    void expire(int n) {
         down.add(n);
-        submit(new Command.ExpireServer(server(n), 1));
-    }
-
-    private Answer submit(Command command) {
-        Answer answer = catalog.submit(command);
-        assertFalse(answer instanceof Answer.Rejected, answer::toString);
-        return answer;
+        super.expire(n);
     }
 
     private VolumeView create(String name, VolumePolicy policy) {
-        return Cluster.view(
-                submit(
-                        new Command.CreateVolume(
-                                UUID.randomUUID(), name, 2 << 20, 1 << 20, policy)));
+        return Cluster.view(accepted(createVolume(name, 2 << 20, 1 << 20, policy)));
     }
 
     private VolumeView create(String name, int mirrors) {
         return create(name, new VolumePolicy(mirrors, 1));
     }
 
-    private VolumeView encrypted(String name) {
-        return create(
-                name,
-                new VolumePolicy(3, 1)
-                        .withKey(
-                                Optional.of(
-                                        new WrappedKey(UUID.randomUUID(), MASTER, "c2VhbGVk"))));
+    private VolumeView encrypted(String name, int mirrors) {
+        WrappedKey key = new WrappedKey(UUID.randomUUID(), MASTER, "c2VhbGVk");
+        return create(name, new VolumePolicy(mirrors, 1).withKey(Optional.of(key)));
     }
 
     private VolumeView cloneOf(VolumeView parent, String name, int mirrors) {
         VolumeRow row = parent.volume();
-        Answer planned = submit(Cluster.planSnapshot(UUID.randomUUID(), row.name(), "s", 0));
-        submit(new Command.AcquireLease(row.id(), holder(1, 1), false));
-        submit(
-                new Command.SnapshotTaken(
-                        row.id(),
-                        ((Answer.Snapshots) planned).snapshots().getFirst().id(),
-                        1,
-                        Cluster.cuts(row, 1, 1)));
-        submit(new Command.ReleaseLease(row.id(), holder(1, 1), 1));
-        return Cluster.view(
-                submit(
-                        new Command.CloneSnapshot(
-                                UUID.randomUUID(),
-                                row.name(),
-                                "s",
-                                name,
-                                0,
-                                new VolumePolicy(mirrors, 1))));
+        SnapshotRow planned = plannedSnapshot(row.name(), "s");
+        accepted(acquireLease(row.id(), 1));
+        takeAt(planned, 1);
+        accepted(releaseLease(row.id(), 1, 1));
+        return Cluster.view(accepted(cloneSnapshot(row.name(), "s", name, mirrors)));
     }
 
-    private static int serverOfFirstMirror(VolumeView view) {
-        ServerId server =
-                Objects.requireNonNull(
-                                view.locations()
-                                        .get(view.extents().getFirst().mirrors().getFirst()))
-                        .server();
+    private int serverOfFirstMirror(VolumeView view) {
+        ServerId server = location(view.extents().getFirst().mirrors().getFirst()).server();
         return IntStream.rangeClosed(1, 3)
                 .filter(n -> server(n).equals(server))
                 .findFirst()
@@ -204,30 +175,18 @@ class HealthTest {
         return condition(view).tolerance().orElseThrow();
     }
 
-    private Answer.Status status() {
-        return (Answer.Status) catalog.ask(new Query.ShowStatus());
-    }
-
     private List<String> problems(String kind) {
-        return status().problems().stream()
-                .filter(problem -> problem.kind().equals(kind))
-                .map(Problem::subject)
-                .toList();
+        return problemsOf(kind).stream().map(Problem::subject).toList();
     }
 
     private List<String> listed(VolumeState state) {
         Query query =
                 new Query.ListVolumes(true, new VolumeSelection("", Optional.of(state), "", 0));
-        return ((Answer.Volumes) catalog.ask(query))
-                .volumes().stream().map(VolumeRow::name).toList();
+        return volumeNames(query);
     }
 
     private List<String> toTakeOver() {
-        return IntStream.rangeClosed(1, 3)
-                .mapToObj(n -> (Answer.Volumes) catalog.ask(new Query.ListNeglected(server(n))))
-                .flatMap(answer -> answer.volumes().stream())
-                .map(VolumeRow::name)
-                .toList();
+        return neglected(1, 2, 3).stream().map(id -> row(id).name()).toList();
     }
 
     @Test
@@ -288,16 +247,15 @@ class HealthTest {
     @Test
     void theLastTrustedMirrorMayNotEnterMaintenance() {
         create("db", 3);
-        MaintenanceRule healthy =
-                new MaintenanceRule(catalog.tables(), group(List.of()).view(), server(3));
+        MaintenanceRule healthy = new MaintenanceRule(tables, group(List.of()).view(), server(3));
         assertEquals(Optional.empty(), healthy.risk(MaintenanceWindow.Check.SPARE_COPY));
         losePower(1, 2);
 
         String risk =
-                new MaintenanceRule(catalog.tables(), group(List.of()).view(), server(3))
+                new MaintenanceRule(tables, group(List.of()).view(), server(3))
                         .risk(MaintenanceWindow.Check.SPARE_COPY)
                         .orElseThrow();
-        assertTrue(risk.contains("would keep 0 of 3 copies") && risk.contains("lost power"), risk);
+        assertContains(risk, "would keep 0 of 3 copies", "lost power");
     }
 
     @Test
@@ -347,9 +305,9 @@ class HealthTest {
 
     @Test
     void aCloneOnOtherServersThanItsParentIsCountedAmongManyHealthyVolumes() {
-        VolumeView base = Cluster.view(submit(Cluster.createVolume("base", 1 << 20, 1)));
+        VolumeView base = Cluster.view(accepted(Cluster.createVolume("base", 1 << 20, 1)));
         int home = serverOfFirstMirror(base);
-        submit(new Command.DrainServer(server(home), true));
+        accepted(new Command.DrainServer(server(home), true));
         cloneOf(base, "clone", 1);
         IntStream.range(0, 30).forEach(i -> create("v" + i, 2));
 
@@ -371,7 +329,7 @@ class HealthTest {
 
     @Test
     void aServerWithoutTheKeyCannotTakeOver() {
-        VolumeView secret = encrypted("secret");
+        VolumeView secret = encrypted("secret", 3);
         keys(1, Set.of());
         keys(2, Set.of(new MasterId("old", "1111111111111111")));
 
@@ -385,7 +343,7 @@ class HealthTest {
         assertEquals(List.of(Kind.NO_KEY), faults(secret));
         assertEquals(List.of("secret"), problems(ProblemKind.UNAVAILABLE.id()));
 
-        submit(new Command.DeleteVolume("secret", true));
+        accepted(new Command.DeleteVolume("secret", true));
         assertEquals(List.of(), status().problems());
     }
 
@@ -408,7 +366,7 @@ class HealthTest {
         free(2, 0);
         assertEquals(new Answer.Outages(0, 2), catalog.ask(new Query.CountOutages()));
 
-        submit(new Command.AcquireLease(other.volume().id(), holder(1, 1), false));
+        accepted(acquireLease(other.volume().id(), 1));
         for (ExtentRow extent : other.extents()) {
             List<MirrorId> kept =
                     other.locations().values().stream()
@@ -418,10 +376,7 @@ class HealthTest {
                             .map(LocationRow::mirror)
                             .sorted()
                             .toList();
-            submit(
-                    Cluster.changeMembers(
-                            new Command.Activate(
-                                    extent.id(), 1, extent.setVersion(), kept, 1, false)));
+            applied(new Command.Activate(extent.id(), 1, extent.setVersion(), kept, 1, false));
         }
 
         assertEquals(
@@ -436,7 +391,7 @@ class HealthTest {
         VolumeView strict = create("strict", new VolumePolicy(3, 3));
         checks(1, List.of(device(1)), List.of());
         assertEquals(List.of(Kind.HUNG), faults(strict), "a takeover drops the mirror");
-        submit(new Command.AcquireLease(strict.volume().id(), holder(2, 1), false));
+        accepted(acquireLease(strict.volume().id(), 2));
 
         assertEquals(List.of(Kind.HUNG), faults(db));
         assertEquals(1, tolerance(db).reads());
@@ -448,7 +403,7 @@ class HealthTest {
     @Test
     void aFullDeviceThatHangsStillStopsWrites() {
         VolumeView db = create("db", 3);
-        submit(new Command.AcquireLease(db.volume().id(), holder(2, 1), false));
+        accepted(acquireLease(db.volume().id(), 2));
         free(1, 0);
         checks(1, List.of(device(1)), List.of());
 
@@ -459,15 +414,14 @@ class HealthTest {
         Map<ServerId, ServerReport> live = new HashMap<>();
         reports.forEach((n, report) -> live.put(server(n), report));
         down.forEach(n -> live.remove(server(n)));
-        return new GroupState(
-                peers, "m1", 0, Duration.ZERO, new Observed(live, Set.of(), Map.of()));
+        return new GroupState(peers, "m1", 0, Duration.ZERO, observed(live));
     }
 
     private void moveTo(int n, String host) {
         Command.RegisterServer old = Cluster.register(n, 1);
         expire(n);
         down.remove(n);
-        submit(
+        accepted(
                 new Command.RegisterServer(
                         old.server(),
                         old.identity(),
@@ -481,7 +435,7 @@ class HealthTest {
     private FailureTolerance tolerance(VolumeView view, List<String> peers, Set<String> peersDown) {
         Answer answer =
                 Reader.answer(
-                        catalog.tables(),
+                        tables,
                         group(peers),
                         () -> peersDown,
                         new Query.ShowConditions(List.of(view.volume().id())));
@@ -507,11 +461,7 @@ class HealthTest {
                 tolerance(db, shared, third));
         Answer.Status status =
                 (Answer.Status)
-                        Reader.answer(
-                                catalog.tables(),
-                                group(shared),
-                                () -> third,
-                                new Query.ShowStatus());
+                        Reader.answer(tables, group(shared), () -> third, new Query.ShowStatus());
         assertEquals(
                 List.of("m3"),
                 status.problems().stream()
@@ -532,14 +482,7 @@ class HealthTest {
 
     @Test
     void everyServerThatAVolumeNeedsIsCritical() {
-        VolumeView secret =
-                create(
-                        "secret",
-                        new VolumePolicy(1, 1)
-                                .withKey(
-                                        Optional.of(
-                                                new WrappedKey(
-                                                        UUID.randomUUID(), MASTER, "c2VhbGVk"))));
+        VolumeView secret = encrypted("secret", 1);
         Set<ServerId> needed = new TreeSet<>();
         secret.locations().values().forEach(at -> needed.add(at.server()));
         int other =
@@ -563,9 +506,7 @@ class HealthTest {
         assertEquals(256, first.size());
 
         for (String name : first) {
-            submit(
-                    new Command.AcquireLease(
-                            catalog.tables().names().get(name).orElseThrow(), holder(2, 1), false));
+            accepted(acquireLease(tables.names().get(name).orElseThrow(), 2));
         }
         assertEquals(List.of(), toTakeOver());
     }
@@ -573,41 +514,29 @@ class HealthTest {
     /** Takes over a volume with all its members, in a new epoch that starts at this seq. */
     private void activate(VolumeView view, long firstSeq) {
         VolumeId id = view.volume().id();
-        Answer.LeaseGranted grant =
-                (Answer.LeaseGranted) submit(new Command.AcquireLease(id, holder(1, 1), false));
+        Answer.LeaseGranted grant = (Answer.LeaseGranted) accepted(acquireLease(id, 1));
         for (ExtentRow row : grant.view().extents()) {
-            submit(
-                    Cluster.changeMembers(
-                            new Command.Activate(
-                                    row.id(),
-                                    grant.epoch(),
-                                    row.setVersion(),
-                                    row.inSync(),
-                                    firstSeq,
-                                    row.overridden())));
+            applied(
+                    new Command.Activate(
+                            row.id(),
+                            grant.epoch(),
+                            row.setVersion(),
+                            row.inSync(),
+                            firstSeq,
+                            row.overridden()));
         }
-        submit(new Command.ReleaseLease(id, holder(1, 1), grant.epoch()));
+        accepted(releaseLease(id, 1, grant.epoch()));
     }
 
     private void resume(VolumeView view) {
         for (ExtentId id : view.volume().extents()) {
-            submit(new Command.ResumeInSync(overrideOnFirstServer(id)));
+            accepted(new Command.ResumeInSync(overrideOnFirstServer(id)));
         }
     }
 
     private Command.OverrideInSync overrideOnFirstServer(ExtentId extent) {
-        ExtentRow row = catalog.tables().extents().get(extent).orElseThrow();
-        MirrorId mirror =
-                row.mirrors().stream()
-                        .filter(id ->
-                                catalog.tables()
-                                        .locations()
-                                        .get(id)
-                                        .orElseThrow()
-                                        .server()
-                                        .equals(server(1)))
-                        .findFirst()
-                        .orElseThrow();
+        ExtentRow row = row(extent);
+        MirrorId mirror = mirrorOnServer(extent, 1);
         return new Command.OverrideInSync(extent, row.setVersion(), mirror, "op", "power cut", 1);
     }
 
@@ -637,11 +566,9 @@ class HealthTest {
                         db.volume().id(),
                         listed.setVersion(),
                         FlushedPosition.NONE);
-        submit(new Command.ReportRollback(holder(1, 1), device(1), List.of(member)));
+        accepted(new Command.ReportRollback(holder(1, 1), device(1), List.of(member)));
 
-        Answer.Rejected refused =
-                assertInstanceOf(
-                        Answer.Rejected.class, catalog.submit(new Command.ResumeInSync(listed)));
-        assertTrue(refused.message().contains("could lose flushed writes"), refused.message());
+        Answer.Rejected refused = rejected(new Command.ResumeInSync(listed));
+        assertContains(refused.message(), "could lose flushed writes");
     }
 }

@@ -1,9 +1,10 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.advertiseNvme;
+import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -18,7 +19,6 @@ import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,11 +34,7 @@ class HoldsTest {
 
     private final ApiCluster cluster = new ApiCluster();
     private final VolumeId db = cluster.make("db");
-    private final long schedule =
-            ((Answer.Schedules) cluster.accepted(ApiCluster.schedule("db")))
-                    .schedules()
-                    .getFirst()
-                    .id();
+    private final long schedule = cluster.addSchedule("db");
     private final SnapshotRow oldest = fire();
     private final Schedules schedules = new Schedules();
     private final UUID id = UUID.randomUUID();
@@ -144,15 +140,8 @@ class HoldsTest {
 
     @Test
     void aFullDeviceSparesTheSnapshotsOfBackupsAndClones() {
-        cluster.accepted(
-                new Command.CloneSnapshot(
-                        UUID.randomUUID(),
-                        "db",
-                        oldest.name(),
-                        "clone",
-                        0,
-                        new VolumePolicy(3, 1)));
-        long job = ((Answer.Jobs) cluster.accepted(ApiCluster.job("db"))).jobs().getFirst().id();
+        cluster.accepted(cloneSnapshot("db", oldest.name(), "clone", 3));
+        long job = cluster.addJob("db");
         cluster.accepted(new Command.RegisterRunner(1, "runner"));
         cluster.accepted(new Command.StartJob(job, 0, 1, cluster.now));
         takePlanned();
@@ -167,9 +156,7 @@ class HoldsTest {
     void retentionSparesASnapshotThatAHostReads() {
         fire();
         fire();
-        cluster.accepted(
-                new Command.AdvertiseNvme(
-                        Cluster.holder(1, 1), Optional.of(new HostPort("127.0.0.1", 4420))));
+        cluster.accepted(advertiseNvme(1, "127.0.0.1"));
         String name = "db@" + oldest.name();
         cluster.accepted(
                 new Command.PublishVolume(name, "nqn.2014-08.org.example:host", true, true));

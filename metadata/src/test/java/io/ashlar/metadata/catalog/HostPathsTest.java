@@ -1,8 +1,12 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.advertiseNvme;
+import static io.ashlar.metadata.catalog.Cluster.answerOf;
+import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.enterMaintenance;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -78,9 +81,7 @@ class HostPathsTest {
 
     private void add(int n) {
         catalog.submit(Cluster.register(n, 1));
-        catalog.submit(
-                new Command.AdvertiseNvme(
-                        holder(n, 1), Optional.of(new HostPort("10.0.0." + n, 4420))));
+        catalog.submit(advertiseNvme(n, "10.0.0." + n));
     }
 
     private ServerRow row(int n) {
@@ -165,8 +166,7 @@ class HostPathsTest {
     }
 
     private Event event(Command command) {
-        Plan plan = plan(command);
-        return assertInstanceOf(Plan.Proposed.class, plan, plan::toString).event();
+        return eventOf(plan(command));
     }
 
     private Outcome apply(Event event) {
@@ -178,20 +178,14 @@ class HostPathsTest {
     }
 
     private void refused(ErrorCode code, Command command, String... parts) {
-        Answer answer = assertInstanceOf(Plan.Answered.class, plan(command)).answer();
+        Answer answer = answerOf(plan(command));
         Answer.Rejected refusal = assertInstanceOf(Answer.Rejected.class, answer);
         assertEquals(code, refusal.code(), refusal::message);
         assertContains(refusal.message(), parts);
     }
 
-    private static void assertContains(String text, String... parts) {
-        for (String part : parts) {
-            assertTrue(text.contains(part), text);
-        }
-    }
-
     private static Command enter(int n) {
-        return new Command.EnterMaintenance(server(n), Duration.ofHours(1), Check.SPARE_COPY);
+        return enterMaintenance(n, Check.SPARE_COPY);
     }
 
     private static Command drain(int n) {
@@ -376,14 +370,11 @@ class HostPathsTest {
                 "last path of NVMe host " + HOST + " to 'db'",
                 "nvme connect-all",
                 "--force");
-        refused(
-                ErrorCode.CONFLICT,
-                new Command.EnterMaintenance(server(1), Duration.ofHours(1), Check.ALLOW_NO_SPARE),
-                HOST);
+        refused(ErrorCode.CONFLICT, enterMaintenance(1, Check.ALLOW_NO_SPARE), HOST);
         refused(ErrorCode.CONFLICT, drain(1), "cannot be drained", HOST, "'db'");
         event(enter(2));
         event(new Command.ForceDrainServer(server(1)));
-        accepted(new Command.EnterMaintenance(server(1), Duration.ofHours(1), Check.NONE));
+        accepted(enterMaintenance(1, Check.NONE));
         assertEquals("", risk(1));
     }
 

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
-import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -34,9 +34,7 @@ class IdleCostTest {
         for (int n = 1; n <= volumes; n++) {
             catalog.submit(createVolume("v" + n, GIB / 1024, 3));
             if (n % 3 == 0) {
-                catalog.submit(
-                        new Command.AcquireLease(
-                                new VolumeId(n), holder(1 + n % SERVERS, 1), false));
+                catalog.submit(acquireLease(new VolumeId(n), 1 + n % SERVERS));
             }
         }
         return catalog;

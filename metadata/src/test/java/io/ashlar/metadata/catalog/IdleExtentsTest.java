@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,18 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ExtentFlush;
-import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.table.Schema;
-import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,61 +24,43 @@ import org.junit.jupiter.api.Test;
  * Tests which lossy activations must be reported. Server 1 has reported the extent as idle at seq
  * 7.
  */
-final class IdleExtentsTest {
+final class IdleExtentsTest extends CatalogFixture {
 
     private static final VolumeId VOLUME = new VolumeId(1);
     private static final ExtentId EXTENT = new ExtentId(1);
     private static final MirrorId A = new MirrorId(1);
     private static final MirrorId B = new MirrorId(2);
 
-    private final Catalog catalog = Cluster.catalog(2);
-    private final Tables tables = (Tables) catalog.tables();
-
     @BeforeEach
     void becomeIdle() {
+        registerServers(2);
         catalog.submit(Cluster.createVolume("db", Cluster.GIB, 2));
         takeOver(1, 0, false);
         report(1, 7);
     }
 
-    private ExtentRow row() {
-        return tables.extents().get(EXTENT).orElseThrow();
-    }
-
     private void report(long epoch, long seq) {
         ExtentFlush idle = new ExtentFlush(EXTENT, epoch, new FlushedPosition(0, seq));
-        assertEquals(
-                new Answer.Done(),
-                catalog.submit(new Command.RecordIdleExtents(Cluster.holder(1, 1), List.of(idle))));
+        done(new Command.RecordIdleExtents(Cluster.holder(1, 1), List.of(idle)));
     }
 
     private void takeOver(int server, long lastSeq, boolean lossy) {
-        long epoch =
-                ((Answer.LeaseGranted)
-                                catalog.submit(
-                                        new Command.AcquireLease(
-                                                VOLUME, Cluster.holder(server, 1), true)))
-                        .epoch();
+        long epoch = forceLease(VOLUME, server);
         Command.Activate activate =
                 new Command.Activate(
                         EXTENT,
                         epoch,
-                        row().setVersion(),
-                        List.of(row().inSync().getLast()),
+                        row(EXTENT).setVersion(),
+                        List.of(row(EXTENT).inSync().getLast()),
                         lastSeq + 1,
                         lossy);
-        assertTrue(
-                ((Answer.MembersChanged)
-                                catalog.submit(new Command.ChangeMembers(List.of(activate))))
-                        .results()
-                        .getFirst()
-                        .applied());
-        catalog.submit(new Command.ReleaseLease(VOLUME, Cluster.holder(server, 1), epoch));
+        applied(activate);
+        catalog.submit(releaseLease(VOLUME, server, epoch));
     }
 
     private boolean reportsPowerCutAt(long lastSeq) {
         takeOver(1, lastSeq, true);
-        return row().lossUntold();
+        return row(EXTENT).lossUntold();
     }
 
     @Test
@@ -107,13 +86,9 @@ final class IdleExtentsTest {
 
     @Test
     void anOverrideIsAlwaysReported() {
-        assertEquals(List.of(B), row().inSync());
+        assertEquals(List.of(B), row(EXTENT).inSync());
         catalog.submit(new Command.ExpireServer(Cluster.server(2), 1));
-        assertEquals(
-                new Answer.Done(),
-                catalog.submit(
-                        new Command.OverrideInSync(
-                                EXTENT, row().setVersion(), A, "ann", "lost", 5)));
+        done(new Command.OverrideInSync(EXTENT, row(EXTENT).setVersion(), A, "ann", "lost", 5));
         report(1, 7);
         assertTrue(reportsPowerCutAt(7));
     }
@@ -127,23 +102,23 @@ final class IdleExtentsTest {
 
     private Publications publish(Publications next) {
         Chronicle.apply(tables, new Stamped(new Event.VolumePublished(VOLUME, next), 0));
-        assertEquals(next, tables.volumes().get(VOLUME).orElseThrow().publications());
+        assertEquals(next, row(VOLUME).publications());
         return next;
     }
 
     @Test
     void aNewHostStartsCleanOnlyIfNoEarlierWriterIsLeft() {
         tables.putTally(tables.tally().withLevel(Feature.IDLE_EXTENTS.peerLevel()));
-        catalog.ask(new Query.Heartbeat(Cluster.server(1), 1, Cluster.ABLE));
+        heartbeat(1, Cluster.ABLE);
         Publications now = publish(Publications.NONE.with("nqn.2026-01.test:a", false, true));
         assertTrue(reportsPowerCutAt(8));
         now = publish(now.with("nqn.2026-01.test:b", false, true));
         now = publish(now.without("nqn.2026-01.test:b"));
         now = publish(now.empty());
-        assertTrue(row().lossUntold());
+        assertTrue(row(EXTENT).lossUntold());
 
         publish(now.with("nqn.2026-01.test:b", false, true));
 
-        assertFalse(row().lossUntold());
+        assertFalse(row(EXTENT).lossUntold());
     }
 }

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.exportRows;
+import static io.ashlar.metadata.catalog.Cluster.importRows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,7 +22,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.table.MemoryTables;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -153,13 +154,7 @@ class JobLawsTest {
     }
 
     private Optional<Event> plan(Command command) {
-        GroupState group =
-                new GroupState(
-                        List.of(),
-                        "",
-                        0,
-                        Duration.ZERO,
-                        new Observed(Cluster.able(tables), Set.of(), Map.of()));
+        GroupState group = Cluster.leader(Cluster.able(tables), 0);
         return Planner.plan(tables, group, command) instanceof Plan.Proposed(Event event)
                 ? Optional.of(event)
                 : Optional.empty();
@@ -174,14 +169,14 @@ class JobLawsTest {
     }
 
     private Outcome apply(Event event) {
-        List<TableRow> before = rows();
+        List<TableRow> before = exportRows(tables);
         boolean deposed =
                 (event instanceof Event.JobEnded e && !isCurrent(e.job(), e.epoch()))
                         || (event instanceof Event.BackupRecorded b
                                 && !isCurrent(b.job(), b.epoch()));
         Outcome outcome = Chronicle.apply(tables, new Stamped(event, now, random.nextBoolean()));
         if (deposed || outcome instanceof Outcome.Stale) {
-            assertEquals(before, rows(), event.toString());
+            assertEquals(before, exportRows(tables), event.toString());
             fenced += deposed ? 1 : 0;
         } else if (event instanceof Event.JobStarted e) {
             JobRow job = tables.jobs().get(e.job()).orElseThrow();
@@ -218,15 +213,7 @@ class JobLawsTest {
         List<JobRow> jobs = tables.jobs().rows();
         jobs.forEach(job -> assertTrue(jobs.stream().noneMatch(job::excludes)));
         // An import checks the references between jobs, runners, backups and volumes.
-        MemoryTables copy = new MemoryTables();
-        rows().forEach(row -> TableCopy.put(copy, row));
-        TableCopy.complete(copy);
+        MemoryTables copy = importRows(exportRows(tables));
         assertEquals(jobs, copy.jobs().rows());
-    }
-
-    private List<TableRow> rows() {
-        List<TableRow> rows = new ArrayList<>();
-        TableCopy.read(tables, rows::add);
-        return rows;
     }
 }

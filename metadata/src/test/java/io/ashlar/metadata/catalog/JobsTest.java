@@ -1,9 +1,13 @@
 package io.ashlar.metadata.catalog;
 
-import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.answerOf;
+import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.exportRows;
+import static io.ashlar.metadata.catalog.Cluster.newVolume;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,16 +28,13 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.NewsKind;
-import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
-import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,22 +49,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Backup jobs from their schedule to the end of a run, with runners that fail. */
-class JobsTest {
+class JobsTest extends CatalogFixture {
 
-    private static final Answer DONE = new Answer.Done();
     private static final Duration HOUR = Duration.ofHours(1);
     private static final BackupTask TASK = new BackupTask("/backups", "", BackupTask.Keep.ALL);
 
-    private long now = Instant.parse("2026-12-23T13:10:00Z").toEpochMilli();
-    private final Catalog catalog = new Catalog(Cluster.ID, Duration.ofSeconds(2), () -> now);
-    private final TablesView tables = catalog.tables();
     private final JobScheduler leader = new JobScheduler(() -> 1);
     private final Set<Long> heartbeats = new TreeSet<>();
 
     @BeforeEach
     void begin() {
-        catalog.submit(Cluster.register(1, 1));
-        catalog.ask(new Query.Heartbeat(server(1), 1, ABLE));
+        now = Instant.parse("2026-12-23T13:10:00Z").toEpochMilli();
+        startServers(1);
         catalog.submit(createVolume("data", GIB, 1));
         catalog.submit(createVolume("log", GIB, 1));
     }
@@ -81,7 +78,7 @@ class JobsTest {
     }
 
     private void startRunner(long id) {
-        assertEquals(DONE, catalog.submit(new Command.RegisterRunner(id, "r" + id)));
+        done(new Command.RegisterRunner(id, "r" + id));
         heartbeats.add(id);
     }
 
@@ -113,13 +110,8 @@ class JobsTest {
 
     private List<SnapshotRow> takeSnapshots() {
         for (SnapshotRow row : tables.snapshots().rows()) {
-            catalog.submit(new Command.AcquireLease(row.volume(), Cluster.holder(1, 1), false));
-            VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
-            assertEquals(
-                    DONE,
-                    catalog.submit(
-                            new Command.SnapshotTaken(
-                                    row.volume(), row.id(), 1, Cluster.cuts(volume, 1, 9))));
+            catalog.submit(acquireLease(row.volume(), 1));
+            takeAt(row, 9);
         }
         return tables.snapshots().rows();
     }
@@ -127,36 +119,21 @@ class JobsTest {
     private void succeed(long job) {
         long epoch = state(job).epoch();
         for (SnapshotRow row : takeSnapshots()) {
-            assertEquals(DONE, catalog.submit(new Command.RecordBackup(backupOf(row), job, epoch)));
+            done(new Command.RecordBackup(backupOf(row), job, epoch));
         }
-        assertEquals(DONE, catalog.submit(new Command.EndJob(job, epoch, true, "")));
+        done(new Command.EndJob(job, epoch, true, ""));
     }
 
     private void fail(long job, String reason) {
-        assertEquals(
-                DONE, catalog.submit(new Command.EndJob(job, state(job).epoch(), false, reason)));
+        done(new Command.EndJob(job, state(job).epoch(), false, reason));
     }
 
-    private void assertRefused(ErrorCode code, String reason, Command command) {
-        Cluster.assertRefused(code, reason, catalog.submit(command));
-    }
-
-    private List<NewsKind> news() {
-        return tables.news().rows().stream()
-                .map(NewsRow::kind)
-                .filter(kind -> kind.name().matches("(BACKUP|SNAPSHOT).*"))
-                .toList();
+    private List<NewsKind> events() {
+        return eventKinds("(BACKUP|SNAPSHOT).*");
     }
 
     private List<String> problems() {
-        return ((Answer.Status) catalog.ask(new Query.ShowStatus()))
-                .problems().stream().map(Problem::message).toList();
-    }
-
-    private List<TableRow> copy() {
-        List<TableRow> rows = new ArrayList<>();
-        TableCopy.read(tables, rows::add);
-        return rows;
+        return status().problems().stream().map(Problem::message).toList();
     }
 
     @Test
@@ -192,16 +169,16 @@ class JobsTest {
         long job = schedule("data");
         assertEquals(1, secondsUntilRunning(job));
         succeed(job);
-        int rows = copy().size();
+        int rows = exportRows(tables).size();
         for (int cycle = 0; cycle < 3; cycle++) {
             secondsUntilRunning(job);
             assertEquals(0, now % HOUR.toMillis());
             succeed(job);
         }
         assertEquals(4, state(job).epoch());
-        assertEquals(rows, copy().size());
+        assertEquals(rows, exportRows(tables).size());
         assertEquals(List.of(), tables.snapshots().rows());
-        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED), news());
+        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED), events());
         assertEquals(now, tables.backups().rows().getFirst().atMillis());
     }
 
@@ -221,12 +198,11 @@ class JobsTest {
         Answer.Jobs told = (Answer.Jobs) catalog.ask(new Query.RunnerHeartbeat(1, true));
         assertEquals(new Answer.Jobs(List.of(), List.of(), List.of(), now), told);
         startRunner(1);
-        List<TableRow> before = copy();
-        assertRefused(
-                ErrorCode.FENCED, "has ended", new Command.RecordBackup(backupOf(first), job, 1));
-        assertRefused(ErrorCode.FENCED, "has ended", new Command.EndJob(job, 1, true, ""));
-        assertRefused(ErrorCode.FENCED, "has ended", new Command.EndJob(job, 1, false, "late"));
-        assertEquals(before, copy());
+        List<TableRow> before = exportRows(tables);
+        refused(ErrorCode.FENCED, "has ended", new Command.RecordBackup(backupOf(first), job, 1));
+        refused(ErrorCode.FENCED, "has ended", new Command.EndJob(job, 1, true, ""));
+        refused(ErrorCode.FENCED, "has ended", new Command.EndJob(job, 1, false, "late"));
+        assertEquals(before, exportRows(tables));
 
         succeed(job);
         assertEquals(
@@ -234,7 +210,7 @@ class JobsTest {
                         NewsKind.BACKUP_SCHEDULED,
                         NewsKind.BACKUP_FAILED,
                         NewsKind.BACKUP_RECOVERED),
-                news());
+                events());
     }
 
     @Test
@@ -282,11 +258,11 @@ class JobsTest {
         long job = schedule("data", "log");
         pass(1);
         assertEquals(2, tables.snapshots().rows().size());
-        assertEquals(DONE, catalog.submit(new Command.RemoveJob(job)));
-        assertEquals(DONE, catalog.submit(new Command.RemoveJob(job)));
+        done(new Command.RemoveJob(job));
+        done(new Command.RemoveJob(job));
         assertEquals(List.of(), tables.snapshots().rows());
         assertEquals(List.of(new RunnerRow(1, "r1", 0)), tables.runners().rows());
-        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED, NewsKind.BACKUP_UNSCHEDULED), news());
+        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED, NewsKind.BACKUP_UNSCHEDULED), events());
     }
 
     @Test
@@ -297,9 +273,8 @@ class JobsTest {
         succeed(job);
         secondsUntilRunning(job);
         takeSnapshots();
-        assertEquals(DONE, catalog.submit(new Command.DeleteVolume("data", true)));
-        catalog.submit(
-                new Command.CreateVolume(new UUID(9, 9), "data", GIB, 0, new VolumePolicy(1, 1)));
+        done(new Command.DeleteVolume("data", true));
+        catalog.submit(newVolume("data", GIB, new VolumePolicy(1, 1)));
         pass(HOUR.toSeconds());
         assertEquals(List.of(), tables.snapshots().rows());
         assertEquals(List.of(), tables.jobs().rows());
@@ -313,13 +288,8 @@ class JobsTest {
         schedule("data");
         pass(1);
         String name = takeSnapshots().getFirst().name();
-        assertRefused(
-                ErrorCode.IN_USE, "scheduled backup", new Command.DeleteSnapshot("data", name));
-        assertRefused(
-                ErrorCode.IN_USE,
-                "scheduled backup",
-                new Command.CloneSnapshot(
-                        new UUID(9, 9), "data", name, "copy", 0, new VolumePolicy(1, 1)));
+        refused(ErrorCode.IN_USE, "scheduled backup", new Command.DeleteSnapshot("data", name));
+        refused(ErrorCode.IN_USE, "scheduled backup", cloneSnapshot("data", name, "copy", 1));
     }
 
     @Test
@@ -333,7 +303,7 @@ class JobsTest {
             delays.add(secondsUntilRunning(job) - 1);
         }
         assertEquals(List.of(10L, 20L, 40L, 80L, 160L, 320L, 640L, 900L, 900L), delays);
-        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED, NewsKind.BACKUP_FAILED), news());
+        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED, NewsKind.BACKUP_FAILED), events());
         assertEquals(
                 List.of(
                         "the scheduled backup of volume 'data' to /backups failed: the store is full"),
@@ -362,8 +332,8 @@ class JobsTest {
         long job = schedule("data");
         pass(1);
         Command end = new Command.EndJob(job, 1, true, "pruning failed");
-        assertEquals(DONE, catalog.submit(end));
-        assertEquals(DONE, catalog.submit(end));
+        done(end);
+        done(end);
         assertEquals(
                 List.of(
                         "the scheduled backup of volume 'data' to /backups is stored, but pruning failed"),
@@ -379,9 +349,9 @@ class JobsTest {
         pass(1);
         succeed(job);
         Command request = new Command.RequestJob(job, 1);
-        assertEquals(DONE, catalog.submit(request));
+        done(request);
         assertEquals(1, secondsUntilRunning(job));
-        assertEquals(DONE, catalog.submit(request));
+        done(request);
         succeed(job);
         pass(60);
         assertEquals(2, state(job).epoch());
@@ -415,7 +385,7 @@ class JobsTest {
                         now));
         List<SnapshotRow> snapshots = takeSnapshots();
         for (SnapshotRow row : snapshots.reversed()) {
-            assertEquals(DONE, catalog.submit(new Command.RecordBackup(backupOf(row), 0, 0)));
+            done(new Command.RecordBackup(backupOf(row), 0, 0));
         }
         Query query = new Query.ListJobs(List.of(snapshots.getFirst().volume()));
         assertEquals(
@@ -427,47 +397,37 @@ class JobsTest {
     @Test
     void refusesWhatCannotWork() {
         schedule("data", "log");
-        assertRefused(ErrorCode.NOT_FOUND, "no volume 'dta'", hourly(TASK, "dta"));
-        assertRefused(ErrorCode.INVALID, "twice", hourly(TASK, "data", "data"));
-        assertRefused(ErrorCode.ALREADY_EXISTS, "data,log", hourly(TASK, "data"));
-        assertRefused(
+        refused(ErrorCode.NOT_FOUND, "no volume 'dta'", hourly(TASK, "dta"));
+        refused(ErrorCode.INVALID, "twice", hourly(TASK, "data", "data"));
+        refused(ErrorCode.ALREADY_EXISTS, "data,log", hourly(TASK, "data"));
+        refused(
                 ErrorCode.INVALID,
                 "one line",
                 hourly(new BackupTask("a\nb", "", TASK.keep()), "data"));
-        assertRefused(
+        refused(
                 ErrorCode.INVALID,
                 "negative",
                 hourly(new BackupTask("/b", "", new BackupTask.Keep(0, 0, -1, 0, 0)), "data"));
-        assertRefused(
+        refused(
                 ErrorCode.INVALID,
                 "a year",
                 new Command.SetJob(
                         List.of("data"), new Recurrence(Period.parse("60w"), 0), TASK, now));
-        assertRefused(ErrorCode.INVALID, "runner", new Command.RegisterRunner(1, "a b"));
+        refused(ErrorCode.INVALID, "runner", new Command.RegisterRunner(1, "a b"));
     }
 
     @Test
     void nothingOfJobsIsWrittenWhileAPeerRunsAnEarlierVersion() {
         String old = "m1@127.0.0.1:7100";
-        GroupState group =
-                new GroupState(
-                        List.of(old),
-                        "m1",
-                        0,
-                        Duration.ZERO,
-                        new Observed(Cluster.able(tables), Set.of(), Map.of(old, 6)));
+        GroupState group = Cluster.group(Cluster.able(tables), Map.of(old, 6));
         BackupRow backup = new BackupRow(new VolumeId(1), new SnapshotId(2), now, "/b", "n");
         for (Command command :
                 List.of(
                         hourly(TASK, "data"),
                         new Command.RegisterRunner(1, "r"),
                         new Command.RecordBackup(backup, 0, 0))) {
-            Answer answer =
-                    assertInstanceOf(Plan.Answered.class, Planner.plan(tables, group, command))
-                            .answer();
-            assertEquals(
-                    ErrorCode.WRONG_VERSION,
-                    assertInstanceOf(Answer.Rejected.class, answer).code());
+            Answer answer = answerOf(Planner.plan(tables, group, command));
+            assertEquals(ErrorCode.WRONG_VERSION, refusal(answer));
         }
     }
 
@@ -477,7 +437,7 @@ class JobsTest {
         long job = schedule("data");
         pass(1);
         MemoryTables imported = new MemoryTables();
-        copy().stream()
+        exportRows(tables).stream()
                 .filter(row -> !(row instanceof TableRow.Runner))
                 .map(new NewBeginning(5000)::of)
                 .forEach(row -> TableCopy.put(imported, row));

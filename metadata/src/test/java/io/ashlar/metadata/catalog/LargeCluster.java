@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.server;
 
 import io.ashlar.common.id.DeviceId;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -110,12 +110,7 @@ final class LargeCluster {
     }
 
     private GroupState observe() {
-        return new GroupState(
-                List.of(PEER),
-                PEER,
-                0,
-                Duration.ZERO,
-                new Observed(reports, Set.of(), Map.of(PEER, Event.LEVEL)));
+        return Cluster.group(reports, Map.of(PEER, Event.LEVEL));
     }
 
     /** Measures the planning steps of a scenario. Applying the plans is not part of them. */
@@ -132,25 +127,18 @@ final class LargeCluster {
     }
 
     private void apply(Plan plan) {
-        Event event = proposed(plan);
+        Event event = eventOf(plan);
         if (storage.apply(tables -> Chronicle.apply(tables, new Stamped(event, 1)))
                 instanceof Outcome.Stale stale) {
             throw new AssertionError(stale);
         }
     }
 
-    private static Event proposed(Plan plan) {
-        if (!(plan instanceof Plan.Proposed(Event event))) {
-            throw new AssertionError(plan);
-        }
-        return event;
-    }
-
     /** Plans a volume without creating it, and returns its number of mirrors. */
     int planVolume(long size, Meter meter) {
         Command create = Cluster.createVolume("new", size, MIRRORS);
         Plan plan = measure(meter, tables -> Planner.plan(tables, group, create));
-        return ((Event.VolumeCreated) proposed(plan)).locations().size();
+        return ((Event.VolumeCreated) eventOf(plan)).locations().size();
     }
 
     /** Returns the number of mirrors on a server. */
@@ -193,8 +181,7 @@ final class LargeCluster {
         storage.read(tables -> balancer.due(tables, group, 0));
         long later = Duration.ofDays(1).toNanos();
         List<Command> moves = measure(meter, tables -> balancer.due(tables, group, later));
-        moves.forEach(
-                move -> proposed(measure(meter, tables -> Planner.plan(tables, group, move))));
+        moves.forEach(move -> eventOf(measure(meter, tables -> Planner.plan(tables, group, move))));
         return moves.size();
     }
 

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -17,12 +19,9 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -45,19 +44,13 @@ final class ManySnapshots {
     ManySnapshots(Storage storage, int servers, int volumes, int snapshotsEach) {
         this.storage = storage;
         storage.apply(tables -> Applier.apply(tables, new Event.ClusterFormed(Cluster.ID)));
-        group =
-                new GroupState(
-                        List.of(),
-                        "",
-                        0,
-                        Duration.ZERO,
-                        new Observed(reports(servers), Set.of(), Map.of()));
+        group = Cluster.leader(reports(servers), 0);
         for (int n = 1; n <= servers; n++) {
             submit(Cluster.register(n, 1));
         }
         for (int v = 0; v < volumes; v++) {
             submit(Cluster.createVolume("v" + v, 1 << 20, 3));
-            submit(new Command.AcquireLease(volume("v" + v).id(), Cluster.holder(1, 1), false));
+            submit(acquireLease(volume("v" + v).id(), 1));
         }
         for (int s = 0; s < snapshotsEach; s++) {
             for (int v = 0; v < volumes; v++) {
@@ -86,9 +79,7 @@ final class ManySnapshots {
     SnapshotRow take(String volume, String name) {
         Command plan = Cluster.planSnapshot(new UUID(0xA, ++requests), volume, name, 1);
         SnapshotRow row = ((Answer.Snapshots) submit(plan)).snapshots().getFirst();
-        submit(
-                new Command.SnapshotTaken(
-                        row.volume(), row.id(), 1, Cluster.cuts(volume(volume), 1, requests)));
+        submit(snapshotTaken(volume(volume), row.id(), 1, requests));
         return row;
     }
 

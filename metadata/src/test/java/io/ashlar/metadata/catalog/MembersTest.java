@@ -2,11 +2,9 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
+import static io.ashlar.metadata.catalog.Cluster.changeMembers;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.holder;
-import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
@@ -18,7 +16,6 @@ import io.ashlar.metadata.api.Answer.MemberResult;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.Activate;
 import io.ashlar.metadata.api.Command.AddMember;
-import io.ashlar.metadata.api.Command.ChangeMembers;
 import io.ashlar.metadata.api.Command.MemberChange;
 import io.ashlar.metadata.api.Command.RecordLossTold;
 import io.ashlar.metadata.api.Command.RemoveMember;
@@ -30,7 +27,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class MembersTest {
+class MembersTest extends CatalogFixture {
 
     private static final VolumeId VOLUME = new VolumeId(1);
     private static final ExtentId EXTENT = new ExtentId(1);
@@ -38,37 +35,19 @@ class MembersTest {
     private static final MirrorId B = new MirrorId(2);
     private static final MirrorId C = new MirrorId(3);
 
-    private final Catalog catalog = catalog(3);
-
     @BeforeEach
     void grantAVolumeOfThreeMirrors() {
-        assertEquals(
-                List.of(A, B, C),
-                view(catalog.submit(createVolume("db", GIB, 3))).extents().getFirst().mirrors());
-        grant(1);
-    }
-
-    private void grant(int server) {
-        catalog.submit(new Command.AcquireLease(VOLUME, holder(server, 1), true));
-    }
-
-    private MemberResult change(MemberChange change) {
-        Answer answer = catalog.submit(new ChangeMembers(List.of(change)));
-        return ((Answer.MembersChanged) answer).results().getFirst();
-    }
-
-    private ExtentRow applied(MemberChange change) {
-        MemberResult result = change(change);
-        assertEquals(true, result.applied(), result.toString());
-        return result.row().getFirst();
+        registerServers(3);
+        assertEquals(List.of(A, B, C), addVolume("db", GIB, 3).extents().getFirst().mirrors());
+        forceLease(VOLUME, 1);
     }
 
     private void refused(MemberChange change) {
-        ExtentRow before = catalog.tables().extents().get(EXTENT).orElseThrow();
+        ExtentRow before = row(EXTENT);
         MemberResult result = change(change);
         assertEquals(false, result.applied(), result.toString());
         assertEquals(List.of(before), result.row());
-        assertEquals(before, catalog.tables().extents().get(EXTENT).orElseThrow());
+        assertEquals(before, row(EXTENT));
     }
 
     @Test
@@ -95,9 +74,9 @@ class MembersTest {
     @Test
     void activationDropsHistoryAtOrAboveItsFirstSeq() {
         applied(new Activate(EXTENT, 1, 1, List.of(A, B, C), 1, false));
-        grant(2);
+        forceLease(VOLUME, 2);
         applied(new Activate(EXTENT, 2, 2, List.of(A, B, C), 11, false));
-        grant(3);
+        forceLease(VOLUME, 3);
         ExtentRow row = applied(new Activate(EXTENT, 3, 3, List.of(A), 9, true));
         assertEquals(List.of(new EpochStart(1, 1), new EpochStart(3, 9)), row.history());
         assertEquals(1, row.lossyActivations());
@@ -114,7 +93,7 @@ class MembersTest {
         long first = 1;
         for (int epoch = 1; epoch <= 2000; epoch++) {
             if (epoch > 1) {
-                grant(1 + (epoch + 1) % 2);
+                forceLease(VOLUME, 1 + (epoch + 1) % 2);
             }
             all.add(new EpochStart(epoch, first));
             List<MirrorId> keep = epoch <= 1000 ? List.of(A, B, C) : List.of(A, B);
@@ -123,7 +102,7 @@ class MembersTest {
             assertEquals(all.getLast(), row.history().getLast());
             first += 1 + (random.nextInt(50) == 0 ? 1_000_000 : random.nextInt(100));
         }
-        List<EpochStart> kept = catalog.tables().extents().get(EXTENT).orElseThrow().history();
+        List<EpochStart> kept = row(EXTENT).history();
         for (int i = 0; i + 1 < all.size(); i++) {
             long last = all.get(i + 1).firstSeq() - 1;
             long shared = shared(all.get(i).epoch(), last, kept);
@@ -150,11 +129,7 @@ class MembersTest {
     void refusesAnActivationOfOtherMirrorsThanTheSets() {
         applied(new RemoveMember(EXTENT, 1, 1, B));
         refused(new Activate(EXTENT, 1, 2, List.of(A, B), 1, false));
-        Answer empty =
-                catalog.submit(
-                        new ChangeMembers(
-                                List.of(new Activate(EXTENT, 1, 2, List.of(), 1, false))));
-        assertEquals(ErrorCode.INVALID, assertInstanceOf(Answer.Rejected.class, empty).code());
+        refused(ErrorCode.INVALID, changeMembers(new Activate(EXTENT, 1, 2, List.of(), 1, false)));
     }
 
     @Test
@@ -170,7 +145,7 @@ class MembersTest {
     void refusesAnyChangeBeforeTheFirstGrant() {
         Catalog fresh = catalog(3);
         fresh.submit(createVolume("db", GIB, 3));
-        Answer answer = fresh.submit(new ChangeMembers(List.of(new RemoveMember(EXTENT, 0, 1, B))));
+        Answer answer = fresh.submit(changeMembers(new RemoveMember(EXTENT, 0, 1, B)));
         assertEquals(false, ((Answer.MembersChanged) answer).results().getFirst().applied());
     }
 
@@ -193,12 +168,11 @@ class MembersTest {
     void eachChangeOfABatchStandsAlone() {
         Answer answer =
                 catalog.submit(
-                        new ChangeMembers(
-                                List.of(
-                                        new RemoveMember(EXTENT, 1, 1, B),
-                                        new RemoveMember(EXTENT, 1, 1, C),
-                                        new RemoveMember(EXTENT, 1, 2, C),
-                                        new RemoveMember(new ExtentId(99), 1, 1, C))));
+                        changeMembers(
+                                new RemoveMember(EXTENT, 1, 1, B),
+                                new RemoveMember(EXTENT, 1, 1, C),
+                                new RemoveMember(EXTENT, 1, 2, C),
+                                new RemoveMember(new ExtentId(99), 1, 1, C)));
         assertEquals(
                 List.of(true, false, true, false),
                 ((Answer.MembersChanged) answer)

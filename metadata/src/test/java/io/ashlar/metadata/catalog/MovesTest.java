@@ -1,20 +1,20 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.enterMaintenance;
+import static io.ashlar.metadata.catalog.Cluster.moveMirror;
 import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.view;
 import static io.ashlar.metadata.catalog.ThinCluster.MIB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -63,25 +63,17 @@ class MovesTest {
     }
 
     private Command move(int from, int to) {
-        return new Command.MoveMirrors(
-                List.of(cluster.mirrorOn(EXTENT, from)), List.of(device(to)), Reason.OPERATOR);
+        return moveMirror(cluster.mirrorOn(EXTENT, from), to);
     }
 
     private static Command drain(int device, boolean draining) {
         return new Command.DrainDevice(server(device / 10), device(device), draining);
     }
 
-    private Answer.Status status() {
-        return (Answer.Status) cluster.catalog.ask(new Query.ShowStatus());
-    }
-
     private void assertRefused(Command command, ErrorCode code, String reason) {
         List<ExtentRow> extents = cluster.tables.extents().rows();
         List<DeviceRow> devices = cluster.tables.devices().rows();
-        Answer.Rejected refusal =
-                assertInstanceOf(Answer.Rejected.class, cluster.catalog.submit(command));
-        assertTrue(refusal.message().contains(reason), refusal.message());
-        assertEquals(code, refusal.code());
+        cluster.refused(code, reason, command);
         assertEquals(extents, cluster.tables.extents().rows());
         assertEquals(devices, cluster.tables.devices().rows());
     }
@@ -101,7 +93,7 @@ class MovesTest {
         cluster.done(move);
         int events = cluster.events().size();
         while (cluster.row(EXTENT).move().isPresent()) {
-            assertEquals(0, status().volumesDegraded());
+            assertEquals(0, cluster.status().volumesDegraded());
             assertEquals(1, cluster.balance(false).running().size());
             cluster.changeLeader();
             cluster.run(1);
@@ -115,15 +107,12 @@ class MovesTest {
     @Test
     void twoMirrorsOnOneServerAreOneCopy() {
         cluster.done(move(10, 11));
-        cluster.kill(3);
+        cluster.expire(3);
         cluster.run(10);
         assertEquals(3, cluster.row(EXTENT).inSync().size());
-        assertEquals(1, status().volumesDegraded());
+        assertEquals(1, cluster.status().volumesDegraded());
         assertEquals(
-                List.of(new VolumeHealth(2, 2)),
-                new VolumePages(query -> (Answer.Volumes) cluster.catalog.ask(query))
-                        .all(true)
-                        .health());
+                List.of(new VolumeHealth(2, 2)), new VolumePages(cluster::list).all(true).health());
         cluster.revive(3);
         cluster.settle();
         assertEquals(Set.of(device(11), device(20), device(30)), cluster.devicesOf(EXTENT));
@@ -131,17 +120,13 @@ class MovesTest {
 
     @Test
     void aDeviceThatReturnsBesideItsReplacementDoesNotDisplaceAnotherServer() {
-        cluster.done(new Command.DrainServer(server(4), true));
+        cluster.drainServer(4);
         cluster.done(new Command.ReportDevice(server(1), device(10), true));
         cluster.copying = false;
         cluster.run(1);
         cluster.step(Duration.ofMinutes(10).toNanos());
-        ExtentRow row = cluster.row(EXTENT);
-        cluster.change(
-                new Command.AddMember(EXTENT, 1, row.setVersion(), cluster.mirrorOn(EXTENT, 11)));
-        cluster.change(
-                new Command.RemoveMember(
-                        EXTENT, 1, row.setVersion() + 1, cluster.mirrorOn(EXTENT, 30)));
+        cluster.addMember(cluster.mirrorOn(EXTENT, 11));
+        cluster.removeMember(cluster.mirrorOn(EXTENT, 30));
         cluster.done(new Command.ReportDevice(server(1), device(10), false));
         cluster.run(1);
         cluster.copying = true;
@@ -163,7 +148,7 @@ class MovesTest {
     @Test
     void aMoveWhoseSourceDiesCompletesFromTheOtherMirrors() {
         cluster.done(move(10, 40));
-        cluster.kill(1);
+        cluster.expire(1);
         cluster.run(10);
         assertEquals(Set.of(device(40), device(20), device(30)), cluster.devicesOf(EXTENT));
     }
@@ -171,7 +156,7 @@ class MovesTest {
     @Test
     void aMoveWhoseTargetDiesIsCancelledAfterAMinute() {
         cluster.done(move(10, 40));
-        cluster.kill(4);
+        cluster.expire(4);
         cluster.run(59);
         assertTrue(cluster.row(EXTENT).move().isPresent());
         cluster.run(3);
@@ -202,9 +187,7 @@ class MovesTest {
     void aMoveSurvivesGrowthAndEndsWithItsVolume() {
         VolumeRow volume = cluster.tables.volumes().rows().getFirst();
         cluster.done(move(10, 40));
-        Cluster.view(
-                cluster.catalog.submit(
-                        new Command.GrowVolume(volume.id(), 2 * ThinCluster.EXTENT)));
+        view(cluster.catalog.submit(new Command.GrowVolume(volume.id(), 2 * ThinCluster.EXTENT)));
         cluster.run(1);
         assertTrue(cluster.row(EXTENT).move().isPresent());
         cluster.catalog.submit(
@@ -225,7 +208,7 @@ class MovesTest {
         assertRefused(move(10, 50), ErrorCode.UNPLACEABLE, "zone 'zone-2'");
         assertRefused(move(10, 60), ErrorCode.NO_SPACE, "it needs 400MiB");
         assertRefused(move(10, 99), ErrorCode.NOT_FOUND, "no device");
-        cluster.kill(4);
+        cluster.expire(4);
         assertRefused(move(10, 40), ErrorCode.UNPLACEABLE, "its server is down");
         cluster.done(move(20, 50));
         assertRefused(move(10, 11), ErrorCode.CONFLICT, "already being moved");
@@ -233,7 +216,7 @@ class MovesTest {
 
     @Test
     void movesAllMirrorsOfARequestOrNone() {
-        cluster.done(new Command.DrainServer(server(4), true));
+        cluster.drainServer(4);
         cluster.done(drain(11, true));
         VolumeRow big = cluster.create("big", 2, new VolumePolicy(3, 2), () -> 290);
         cluster.done(new Command.DrainServer(server(4), false));
@@ -256,10 +239,7 @@ class MovesTest {
                         .extents()
                         .getFirst();
         assertRefused(
-                new Command.MoveMirrors(
-                        List.of(cluster.mirrorOn(extent, 50)),
-                        List.of(device(40)),
-                        Reason.OPERATOR),
+                moveMirror(cluster.mirrorOn(extent, 50), 40),
                 ErrorCode.UNPLACEABLE,
                 "requires device class 'nvme'");
         assertRefused(drain(50, true), ErrorCode.UNPLACEABLE, "last device of class 'nvme'");
@@ -267,7 +247,7 @@ class MovesTest {
 
     @Test
     void aDrainEmptiesADeviceEvenWhileTheBalancerIsOff() {
-        cluster.done(new Command.DrainServer(server(4), true));
+        cluster.drainServer(4);
         cluster.done(drain(10, true));
         cluster.settle();
         assertEquals(Set.of(device(11), device(20), device(30)), cluster.devicesOf(EXTENT));
@@ -299,13 +279,13 @@ class MovesTest {
     @Test
     void anExtentWithOneCopyIsRepairedAfterAMinuteAndOneWithTwoIsNot() {
         cluster.add(5, "zone-5", 1000);
-        cluster.kill(2);
+        cluster.expire(2);
         cluster.run(120);
         assertEquals(AS_CREATED, cluster.devicesOf(EXTENT));
         cluster.revive(2);
         cluster.settle();
-        cluster.kill(2);
-        cluster.kill(3);
+        cluster.expire(2);
+        cluster.expire(3);
         cluster.run(59);
         assertEquals(AS_CREATED, cluster.devicesOf(EXTENT));
         cluster.run(20);
@@ -315,17 +295,17 @@ class MovesTest {
     @Test
     void extentsWithOneCopyAreRepairedBeforeOthers() {
         cluster.done(new Command.Configure(new ClusterSettings(0, Duration.ofSeconds(5))));
-        cluster.done(new Command.DrainServer(server(4), true));
+        cluster.drainServer(4);
         cluster.add(1, "zone-1", 100_000, 100_000);
         cluster.add(2, "zone-2", 100_000);
         cluster.add(3, "zone-3", 100_000);
         cluster.create("three", 100, new VolumePolicy(3, 2), () -> 0);
-        cluster.done(new Command.DrainServer(server(3), true));
+        cluster.drainServer(3);
         ExtentId two =
                 cluster.create("two", 1, new VolumePolicy(2, 1), () -> 0).extents().getFirst();
         cluster.done(new Command.DrainServer(server(3), false));
         cluster.add(5, "zone-5", 100_000);
-        cluster.kill(2);
+        cluster.expire(2);
         cluster.run(1);
         cluster.step(Duration.ofSeconds(5).toNanos());
         assertEquals(3, cluster.row(two).mirrors().size());
@@ -340,22 +320,18 @@ class MovesTest {
                 "the first new mirror");
     }
 
-    private static Command enterMaintenance(int server) {
-        return new Command.EnterMaintenance(
-                server(server), Duration.ofHours(1), MaintenanceWindow.Check.SPARE_COPY);
-    }
-
     @Test
     void maintenanceCountsTwoMirrorsOnOneServerAsOneCopy() {
         cluster.done(move(10, 11));
-        cluster.kill(3);
+        cluster.expire(3);
         cluster.run(10);
 
-        assertRefused(enterMaintenance(2), ErrorCode.CONFLICT, "would keep 1 of 3 copies");
+        assertRefused(
+                enterMaintenance(2, MaintenanceWindow.Check.SPARE_COPY),
+                ErrorCode.CONFLICT,
+                "would keep 1 of 3 copies");
 
-        cluster.done(
-                new Command.EnterMaintenance(
-                        server(2), Duration.ofHours(1), MaintenanceWindow.Check.NONE));
+        cluster.done(enterMaintenance(2, MaintenanceWindow.Check.NONE));
         assertFalse(
                 MaintenanceRule.lacksOnlyMirrorsInMaintenance(
                         cluster.tables, cluster.tables.volumes().rows().getFirst()));
@@ -364,9 +340,12 @@ class MovesTest {
     @Test
     void maintenanceExpectsAnUnfinishedMoveToComplete() {
         cluster.done(move(10, 40));
-        cluster.done(enterMaintenance(2));
+        cluster.done(enterMaintenance(2, MaintenanceWindow.Check.SPARE_COPY));
 
-        assertRefused(enterMaintenance(4), ErrorCode.CONFLICT, "would keep 1 of 3 copies");
+        assertRefused(
+                enterMaintenance(4, MaintenanceWindow.Check.SPARE_COPY),
+                ErrorCode.CONFLICT,
+                "would keep 1 of 3 copies");
     }
 
     @Test
@@ -375,7 +354,7 @@ class MovesTest {
         cluster.foreign.put(device(10), 300 * MIB);
         MirrorId source = cluster.mirrorOn(EXTENT, 10);
         cluster.done(move(10, 40));
-        cluster.kill(3);
+        cluster.expire(3);
         cluster.run(10);
 
         cluster.step(Duration.ofMinutes(10).toNanos());
@@ -395,18 +374,10 @@ class MovesTest {
         cluster.add(5, "zone-5", 1000);
         ExtentId first = volume.extents().getFirst();
         ExtentId second = volume.extents().getLast();
-        cluster.done(
-                new Command.MoveMirrors(
-                        List.of(cluster.row(first).mirrors().getFirst()),
-                        List.of(device(50)),
-                        Reason.OPERATOR));
+        cluster.done(moveMirror(cluster.row(first).mirrors().getFirst(), 50));
         cluster.run(1);
         cluster.copying = false;
-        cluster.done(
-                new Command.MoveMirrors(
-                        List.of(cluster.row(second).mirrors().getFirst()),
-                        List.of(device(50)),
-                        Reason.OPERATOR));
+        cluster.done(moveMirror(cluster.row(second).mirrors().getFirst(), 50));
         cluster.run(1);
         cluster.step(Duration.ofMinutes(40).toNanos()); // shows the progress of the first move
 

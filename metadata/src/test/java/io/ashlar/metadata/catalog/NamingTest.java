@@ -7,12 +7,9 @@ import static io.ashlar.common.error.ErrorCode.IN_USE;
 import static io.ashlar.common.error.ErrorCode.NOT_FOUND;
 import static io.ashlar.common.error.ErrorCode.WRONG_VERSION;
 import static io.ashlar.metadata.catalog.ApiCluster.cloneOf;
-import static io.ashlar.metadata.catalog.ApiCluster.job;
 import static io.ashlar.metadata.catalog.ApiCluster.newVolume;
-import static io.ashlar.metadata.catalog.ApiCluster.schedule;
+import static io.ashlar.metadata.catalog.Cluster.advertiseNvme;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.holder;
-import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -67,7 +63,7 @@ class NamingTest {
 
     @Test
     void aVolumeThatWasNeverAttachedFreesItsName() {
-        assertEquals(db, view(cluster.accepted(rename("db", "new"))).volume().id());
+        assertEquals(db, cluster.volumeAfter(rename("db", "new")).id());
         assertNotEquals(db, cluster.make("db"));
         cluster.refused(ALREADY_EXISTS, rename("db", "new"));
         cluster.refused(INVALID, rename("db", "no name"));
@@ -106,17 +102,17 @@ class NamingTest {
         cluster.attach(db);
         cluster.accepted(rename("db", "new"));
         cluster.refused(IN_USE, force("new", "new"));
-        cluster.accepted(new Command.ExpireServer(server(1), 1));
+        cluster.expire(1);
         cluster.refused(IN_USE, force("new", "new"));
-        cluster.accepted(new Command.ReturnServer(server(1), 1));
+        cluster.revive(1);
         cluster.detach(db);
         cluster.accepted(new Command.PublishVolume("new", "node", false, false));
         cluster.refused(IN_USE, force("new", "newer"));
         cluster.accepted(new Command.UnpublishVolume("new", "", 0));
 
-        cluster.accepted(new Command.ExpireServer(server(1), 1));
+        cluster.expire(1);
         cluster.refused(ErrorCode.CONFLICT, force("new", "new"));
-        cluster.accepted(new Command.ReturnServer(server(1), 1));
+        cluster.revive(1);
 
         cluster.accepted(force("new", "new"));
         assertNotEquals(db, cluster.make("db"));
@@ -124,9 +120,7 @@ class NamingTest {
 
     @Test
     void nvmeHostsDoNotHoldTheName() {
-        cluster.accepted(
-                new Command.AdvertiseNvme(
-                        holder(1, 1), Optional.of(new HostPort("10.0.0.1", 4420))));
+        cluster.accepted(advertiseNvme(1, "10.0.0.1"));
         cluster.accepted(new Command.PublishVolume("db", "nqn.host", false, false));
         cluster.attach(db);
         Answer subsystems = cluster.catalog.ask(new Query.ListSubsystems("nqn.host"));
@@ -137,10 +131,9 @@ class NamingTest {
     @Test
     void schedulesJobsAndClonesFollowButARunningBackupHoldsTheName() {
         cluster.snapshot(db);
-        VolumeId clone = view(cluster.accepted(cloneOf("db", "clone"))).volume().id();
-        long schedule =
-                ((Answer.Schedules) cluster.accepted(schedule("db"))).schedules().getFirst().id();
-        long job = ((Answer.Jobs) cluster.accepted(job("db"))).jobs().getFirst().id();
+        VolumeId clone = cluster.volumeAfter(cloneOf("db", "clone")).id();
+        long schedule = cluster.addSchedule("db");
+        long job = cluster.addJob("db");
         cluster.accepted(force("db", "new"));
         VolumeId successor = cluster.make("db");
 
@@ -150,7 +143,7 @@ class NamingTest {
         assertEquals(3, Views.snapshots(cluster.tables, db).size());
         assertEquals(List.of(), Views.snapshots(cluster.tables, successor));
         assertEquals(db, cluster.row(clone).origin().orElseThrow().volume());
-        assertTrue(cluster.refused(IN_USE, force("new", "newer")).contains("backup"));
+        cluster.refused(IN_USE, "backup", force("new", "newer"));
     }
 
     @Test
@@ -173,7 +166,7 @@ class NamingTest {
     void kubernetesVolumesOlderServersAndTooManyNamesAreRefused() {
         String claim = "pvc-" + new UUID(1, 2);
         cluster.make(claim);
-        assertTrue(cluster.refused(IN_USE, rename(claim, "mine")).contains("Kubernetes"));
+        cluster.refused(IN_USE, "Kubernetes", rename(claim, "mine"));
         cluster.accepted(force(claim, "mine"));
 
         cluster.attach(db);
@@ -182,9 +175,7 @@ class NamingTest {
         }
         cluster.refused(CONFLICT, rename(cluster.row(db).name(), "last"));
 
-        cluster.catalog.ask(
-                new Query.Heartbeat(
-                        server(2), 1, ServerReport.NONE.withAbilities(ServerReport.BALANCING)));
+        cluster.reportLevel(2, ServerReport.BALANCING);
         cluster.refused(WRONG_VERSION, rename("mine", "yours"));
     }
 
@@ -213,9 +204,8 @@ class NamingTest {
         cluster.snapshot(db);
         Map<String, String> own = Map.of("own", "1");
         assertEquals(Event.API_LEVEL, cluster.plan(newVolume("v").withLabels(own)).level());
-        assertEquals(own, view(cluster.accepted(newVolume("v").withLabels(own))).volume().labels());
-        assertEquals(
-                own, view(cluster.accepted(cloneOf("db", "c").withLabels(own))).volume().labels());
+        assertEquals(own, cluster.volumeAfter(newVolume("v").withLabels(own)).labels());
+        assertEquals(own, cluster.volumeAfter(cloneOf("db", "c").withLabels(own)).labels());
         cluster.refused(INVALID, newVolume("w").withLabels(Map.of("", "")));
     }
 
@@ -249,7 +239,7 @@ class NamingTest {
             cluster.accepted(createVolume("v" + i, 512, 1).withLabels(labels(8, 1000)));
         }
         List<Integer> sizes = new ArrayList<>();
-        new VolumePages(query -> (Answer.Volumes) cluster.catalog.ask(query))
+        new VolumePages(cluster::list)
                 .each(false, VolumeSelection.ALL, page -> sizes.add(page.volumes().size()));
         assertEquals(List.of(132, 69), sizes);
     }

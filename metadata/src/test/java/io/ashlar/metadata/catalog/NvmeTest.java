@@ -1,13 +1,19 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.NEW_LEADER;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.answerOf;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
+import static io.ashlar.metadata.catalog.Cluster.exportRows;
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.importRows;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,18 +39,16 @@ import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.store.Store;
-import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,21 +62,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** NVMe ports, publications to hosts, and block sizes. */
-class NvmeTest {
+class NvmeTest extends CatalogFixture {
 
     private static final String HOST = "nqn.2014-08.org.nvmexpress:uuid:1";
     private static final String OTHER = HOST + "1";
 
-    private final Catalog catalog = Cluster.catalog(5);
-    private final VolumeId db = view(catalog.submit(createVolume("db", GIB, 3))).volume().id();
+    private VolumeId db;
 
     @BeforeEach
-    void allRunThisVersion() {
-        IntStream.rangeClosed(1, 5).forEach(n -> runs(n, ServerReport.ABILITIES));
-    }
-
-    private void runs(int n, int abilities) {
-        catalog.ask(new Query.Heartbeat(server(n), 1, ServerReport.NONE.withAbilities(abilities)));
+    void begin() {
+        startServers(5);
+        db = addVolume("db", GIB, 3).volume().id();
     }
 
     private static Command advertise(int n, int port) {
@@ -80,27 +80,12 @@ class NvmeTest {
                 holder(n, 1), Optional.of(new HostPort("10.0.0." + n, port)));
     }
 
-    private Answer accepted(Command command) {
-        Answer answer = catalog.submit(command);
-        assertFalse(answer instanceof Answer.Rejected, answer::toString);
-        return answer;
-    }
-
-    private void refused(ErrorCode code, String reason, Command command) {
-        Cluster.assertRefused(code, reason, catalog.submit(command));
-    }
-
     private void allListen() {
         IntStream.rangeClosed(1, 5).forEach(n -> accepted(advertise(n, 4420)));
     }
 
     private int slot(int n) {
-        return catalog.tables()
-                .servers()
-                .get(server(n))
-                .flatMap(ServerRow::nvme)
-                .orElseThrow()
-                .slot();
+        return serverRow(n).nvme().orElseThrow().slot();
     }
 
     private static Command publish(String name, String node) {
@@ -124,17 +109,11 @@ class NvmeTest {
         return subsystems(HOST).getFirst().ports().stream().map(port -> port.slot() + 1).toList();
     }
 
-    private SnapshotId planSnapshot(String volume) {
-        Command plan = Cluster.planSnapshot(UUID.randomUUID(), volume, "s", 0);
-        return ((Answer.Snapshots) accepted(plan)).snapshots().getFirst().id();
-    }
-
     private SnapshotId snapshot(String name) {
-        SnapshotId id = planSnapshot(name);
-        VolumeRow volume = view(catalog.ask(new Query.ShowVolume(name))).volume();
-        accepted(new Command.AcquireLease(volume.id(), holder(1, 1), false));
-        accepted(new Command.SnapshotTaken(volume.id(), id, 1, Cluster.cuts(volume, 1, 5)));
-        return id;
+        SnapshotRow planned = plannedSnapshot(name, "s");
+        accepted(acquireLease(planned.volume(), 1));
+        takeAt(planned, 5);
+        return planned.id();
     }
 
     private static Command cloneOf(String volume, long size) {
@@ -149,8 +128,7 @@ class NvmeTest {
         accepted(Cluster.register(2, 2));
 
         assertEquals(
-                Optional.of(new NvmePort(new HostPort("10.0.0.2", 4421), 1)),
-                catalog.tables().servers().get(server(2)).orElseThrow().nvme());
+                Optional.of(new NvmePort(new HostPort("10.0.0.2", 4421), 1)), serverRow(2).nvme());
         refused(ErrorCode.CONFLICT, "another process", advertise(2, 4422));
     }
 
@@ -168,11 +146,11 @@ class NvmeTest {
 
     @Test
     void serversThatAdvertiseAtOnceGetDifferentSlots() {
-        MemoryTables tables = imported(exported());
+        Tables tables = imported();
         List<Plan> plans =
                 Stream.of(1, 2).map(n -> Planner.plan(tables, advertise(n, 4420))).toList();
 
-        plans.forEach(plan -> Applier.apply(tables, ((Plan.Proposed) plan).event()));
+        plans.forEach(plan -> Applier.apply(tables, eventOf(plan)));
 
         assertEquals(
                 List.of(0, 1),
@@ -194,17 +172,11 @@ class NvmeTest {
 
     @Test
     void nothingIsWrittenThatAnOlderPeerWouldDrop() {
-        GroupState mixed =
-                new GroupState(
-                        List.of("m@h:1"),
-                        "m",
-                        0,
-                        Duration.ZERO,
-                        new Observed(Map.of(), Set.of(), Map.of("m@h:1", Event.NVME_LEVEL - 1)));
+        GroupState mixed = Cluster.group(Map.of(), Map.of("m@h:1", Event.NVME_LEVEL - 1));
         for (Command command : List.of(advertise(1, 4420), create("large", GIB, 4096))) {
-            Plan plan = Planner.plan(catalog.tables(), mixed, command);
-            Answer answer = assertInstanceOf(Plan.Answered.class, plan).answer();
-            assertEquals(ErrorCode.WRONG_VERSION, ((Answer.Rejected) answer).code());
+            Plan plan = Planner.plan(tables, mixed, command);
+            Answer answer = answerOf(plan);
+            assertEquals(ErrorCode.WRONG_VERSION, refusal(answer));
         }
     }
 
@@ -212,17 +184,17 @@ class NvmeTest {
     void aHostNeedsAListenerAndServersThatSupportNvme() {
         refused(ErrorCode.CONFLICT, "no server listens", publish("db", HOST));
         accepted(advertise(1, 4420));
-        runs(2, ServerReport.BALANCING);
+        reportLevel(2, ServerReport.BALANCING);
         refused(
                 ErrorCode.WRONG_VERSION,
                 "'server-2' runs a version without NVMe",
                 publish("db", HOST));
         accepted(publish("db", "an NBD client"));
 
-        runs(2, ServerReport.NVME);
+        reportLevel(2, ServerReport.NVME);
         accepted(publish("db", HOST));
 
-        runs(2, ServerReport.BALANCING);
+        reportLevel(2, ServerReport.BALANCING);
         refused(
                 ErrorCode.WRONG_VERSION,
                 "without NVMe",
@@ -300,7 +272,7 @@ class NvmeTest {
         allListen();
         String plain = nqn(Optional.empty()).toString();
         for (String expected : List.of(plain, plain + ":p7")) {
-            RewriteAttempt rewrite = new RewriteAttempt(catalog.tables(), db);
+            RewriteAttempt rewrite = new RewriteAttempt(tables, db);
             accepted(rewrite.start(RewriteAttempt.BACKUP, false));
             accepted(rewrite.end(RewriteRow.End.UNDONE));
             accepted(publish("db", HOST));
@@ -314,14 +286,13 @@ class NvmeTest {
         allListen();
         Publications again =
                 Publications.NONE.with(HOST, false, true).empty().with(HOST, false, true);
-        List<TableRow> rows = exported();
+        List<TableRow> rows = exportRows(tables);
         rows.replaceAll(row ->
                 row instanceof TableRow.Volume(VolumeRow volume)
                         ? new TableRow.Volume(volume.withPublications(again))
                         : row);
-        GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
 
-        Answer answer = Reader.answer(imported(rows), group, new Query.ListPublished(HOST));
+        Answer answer = Reader.answer(importRows(rows), NEW_LEADER, new Query.ListPublished(HOST));
 
         assertEquals(
                 PublicationNqn.of(nqn(Optional.empty())),
@@ -332,11 +303,11 @@ class NvmeTest {
     void anEarlierReleaseNeverServesANumberedSubsystemUnderItsPlainNqn() {
         allListen();
         endAPublication();
-        runs(2, ServerReport.NVME);
+        reportLevel(2, ServerReport.NVME);
         refused(ErrorCode.WRONG_VERSION, "'server-2'", publish("db", HOST));
-        runs(2, ServerReport.ABILITIES);
+        reportLevel(2, ServerReport.ABILITIES);
 
-        VolumeRow row = view(accepted(publish("db", HOST))).volume();
+        VolumeRow row = volumeAfter(publish("db", HOST));
 
         assertEquals(List.of(), names(HOST));
         assertFalse(Nqn.isValid(RowCodec.encode(row).getPublications().getRows(0).getNode()));
@@ -349,8 +320,7 @@ class NvmeTest {
     }
 
     private List<Boolean> requirements(TablesView tables) {
-        GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
-        return ((Answer.Published) Reader.answer(tables, group, new Query.ListPublished(HOST)))
+        return ((Answer.Published) Reader.answer(tables, NEW_LEADER, new Query.ListPublished(HOST)))
                 .subsystems().stream().map(PublishedSubsystem::requiresAuthentication).toList();
     }
 
@@ -362,10 +332,9 @@ class NvmeTest {
         }
         for (String suffix : List.of("", ":p5")) {
             List<String> nqn = List.of(nqn(Optional.empty()) + suffix);
-            Publications before = view(accepted(publish("db", HOST))).volume().publications();
+            Publications before = volumeAfter(publish("db", HOST)).publications();
 
-            Publications on =
-                    view(accepted(requireAuthentication("db", HOST, true))).volume().publications();
+            Publications on = volumeAfter(requireAuthentication("db", HOST, true)).publications();
             assertEquals(nqn, published(HOST));
             assertNotEquals(
                     before.rows().getFirst().number(),
@@ -373,17 +342,14 @@ class NvmeTest {
                     "the coordinator must fence the earlier attachments");
             for (Command repeated :
                     List.of(publish("db", HOST), requireAuthentication("db", HOST, true))) {
-                assertEquals(on, view(accepted(repeated)).volume().publications());
+                assertEquals(on, volumeAfter(repeated).publications());
             }
-            assertEquals(List.of(true), requirements(catalog.tables()));
+            assertEquals(List.of(true), requirements(tables));
 
-            Publications off =
-                    view(accepted(requireAuthentication("db", HOST, false)))
-                            .volume()
-                            .publications();
+            Publications off = volumeAfter(requireAuthentication("db", HOST, false)).publications();
             assertEquals(nqn, published(HOST));
             assertEquals(on.rows().getFirst().number(), off.rows().getFirst().number());
-            assertEquals(List.of(false), requirements(catalog.tables()));
+            assertEquals(List.of(false), requirements(tables));
             accepted(new Command.UnpublishVolume("db", HOST, 0));
         }
     }
@@ -392,9 +358,9 @@ class NvmeTest {
     void anEarlierReleaseNeverServesAPublicationThatRequiresAuthentication() {
         allListen();
         SnapshotId snapshot = snapshot("db");
-        runs(2, ServerReport.NUMBERED_SUBSYSTEMS);
+        reportLevel(2, ServerReport.NUMBERED_SUBSYSTEMS);
         refused(ErrorCode.WRONG_VERSION, "'server-2'", requireAuthentication("db", HOST, true));
-        runs(2, ServerReport.ABILITIES);
+        reportLevel(2, ServerReport.ABILITIES);
 
         accepted(requireAuthentication("db@s", HOST, true));
         VolumeView view = view(accepted(requireAuthentication("db", HOST, true)));
@@ -407,7 +373,7 @@ class NvmeTest {
                 RowCodec.encode(view.volume()).getPublications().getRows(0).getNode());
         assertEquals(11, new Event.VolumePublished(db, ofVolume).level());
         assertEquals(11, new Event.SnapshotPublished(db, snapshot, ofSnapshot).level());
-        assertEquals(List.of(true, true), requirements(imported(exported())));
+        assertEquals(List.of(true, true), requirements(imported()));
     }
 
     @Test
@@ -444,7 +410,7 @@ class NvmeTest {
     @Test
     void aPlannedSnapshotCannotBePublished() {
         allListen();
-        planSnapshot("db");
+        plannedSnapshot("db", "s");
         refused(ErrorCode.CONFLICT, "not taken yet", publish("db@s", HOST));
     }
 
@@ -452,17 +418,16 @@ class NvmeTest {
     void theListReadsNoOtherVolume() {
         allListen();
         accepted(publish("db", HOST));
-        CountedTables counted = new CountedTables(catalog.tables());
+        CountedTables counted = new CountedTables(tables);
         Query query = new Query.ListSubsystems(HOST);
-        GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
-        Reader.answer(counted.view(), group, query);
+        Reader.answer(counted.view(), NEW_LEADER, query);
         long alone = counted.rows();
         for (int i = 0; i < 20; i++) {
             accepted(createVolume("v" + i, GIB, 1));
             accepted(publish("v" + i, OTHER));
         }
 
-        Reader.answer(counted.view(), group, query);
+        Reader.answer(counted.view(), NEW_LEADER, query);
 
         assertEquals(alone, counted.rows());
     }
@@ -476,13 +441,12 @@ class NvmeTest {
                 view.servers().keySet(),
                 before.stream().map(Cluster::server).collect(Collectors.toSet()));
         assertEquals(
-                subsystems(HOST).getFirst().ports(),
-                NvmePaths.of(view, catalog.tables().servers().rows()));
+                subsystems(HOST).getFirst().ports(), NvmePaths.of(view, tables.servers().rows()));
 
-        accepted(new Command.AcquireLease(db, holder(before.getLast(), 1), false));
+        accepted(acquireLease(db, before.getLast()));
         assertEquals(before, paths());
 
-        accepted(new Command.ExpireServer(server(before.getFirst()), 1));
+        expire(before.getFirst());
         assertEquals(Set.copyOf(before), Set.copyOf(paths()));
         assertEquals(before.getFirst(), paths().getLast());
     }
@@ -496,7 +460,7 @@ class NvmeTest {
         assertEquals(3, Set.copyOf(before).size());
         assertEquals(view.servers().keySet(), Set.of(server(before.getFirst())));
 
-        before.forEach(n -> accepted(new Command.ExpireServer(server(n), 1)));
+        before.forEach(this::expire);
 
         assertFalse(before.contains(paths().getFirst()));
     }
@@ -505,7 +469,7 @@ class NvmeTest {
     void aPublishedVolumeMustBeUnpublishedEvenIfItsHostKeepsTheLease() {
         allListen();
         accepted(publish("db", HOST));
-        accepted(new Command.AcquireLease(db, holder(1, 1), false));
+        accepted(acquireLease(db, 1));
         refused(ErrorCode.IN_USE, "volume unpublish", new Command.DeleteVolume("db", false));
     }
 
@@ -518,30 +482,13 @@ class NvmeTest {
     void theBlockSizeIsInheritedAndDividesEverySize() {
         refused(ErrorCode.INVALID, "512 or 4096", create("v", GIB, 1024));
         refused(ErrorCode.INVALID, "multiple of 4096", create("v", GIB + 512, 4096));
-        VolumeId id = view(accepted(create("v", GIB, 4096))).volume().id();
+        VolumeId id = volumeAfter(create("v", GIB, 4096)).id();
         snapshot("v");
 
         refused(ErrorCode.INVALID, "multiple of 4096", new Command.GrowVolume(id, GIB + 512));
         refused(ErrorCode.INVALID, "multiple of 4096", cloneOf("v", GIB + 512));
-        assertEquals(
-                4096, view(accepted(new Command.GrowVolume(id, 2 * GIB))).volume().blockBytes());
-        assertEquals(4096, view(accepted(cloneOf("v", 0))).volume().blockBytes());
-    }
-
-    private List<TableRow> exported() {
-        List<TableRow> rows = new ArrayList<>();
-        TableCopy.read(catalog.tables(), rows::add);
-        return rows;
-    }
-
-    private static MemoryTables imported(List<TableRow> rows) {
-        return load(new MemoryTables(), rows);
-    }
-
-    private static <T extends Tables> T load(T tables, List<TableRow> rows) {
-        rows.forEach(row -> TableCopy.put(tables, row));
-        TableCopy.complete(tables);
-        return tables;
+        assertEquals(4096, volumeAfter(new Command.GrowVolume(id, 2 * GIB)).blockBytes());
+        assertEquals(4096, volumeAfter(cloneOf("v", 0)).blockBytes());
     }
 
     @Test
@@ -551,12 +498,11 @@ class NvmeTest {
         accepted(publish("db", HOST));
         accepted(publish("db", OTHER));
         accepted(publish("db@s", HOST));
-        GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
         Query query = new Query.ListSubsystems(HOST);
 
         try (Store store = Store.open(directory)) {
-            store.apply(new Applied(1, 1), tables -> load(tables, exported()));
-            Answer stored = store.read(tables -> Reader.answer(tables, group, query));
+            store.apply(new Applied(1, 1), empty -> importRows(empty, exportRows(tables)));
+            Answer stored = store.read(tables -> Reader.answer(tables, NEW_LEADER, query));
             assertEquals(catalog.ask(query), stored);
         }
     }
@@ -564,13 +510,13 @@ class NvmeTest {
     @Test
     void anImportRefusesTwoServersWithOneSlot() {
         Optional<NvmePort> port = Optional.of(new NvmePort(new HostPort("h", 4420), 7));
-        List<TableRow> rows = exported();
+        List<TableRow> rows = exportRows(tables);
         rows.replaceAll(row ->
                 row instanceof TableRow.Server(ServerRow server)
                         ? new TableRow.Server(server.withNvme(port))
                         : row);
         assertEquals(
                 ErrorCode.INVALID,
-                assertThrows(StorageException.class, () -> imported(rows)).code());
+                assertThrows(StorageException.class, () -> importRows(rows)).code());
     }
 }

@@ -1,10 +1,11 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.catalog;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
-import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,7 +18,6 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Command.MemberChange;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.EpochStart;
@@ -25,14 +25,13 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.table.MemoryTables;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests overrides. Mirror n is on server n, server 2 coordinates, and only mirror 1 is in sync. */
-class OverrideTest {
+class OverrideTest extends CatalogFixture {
 
     private static final VolumeId VOLUME = new VolumeId(1);
     private static final ExtentId EXTENT = new ExtentId(1);
@@ -40,61 +39,38 @@ class OverrideTest {
     private static final MirrorId B = new MirrorId(2);
     private static final MirrorId C = new MirrorId(3);
 
-    private final Catalog catalog = catalog(3);
-
     @BeforeEach
     void leaveOneMirrorInSync() {
+        registerServers(3);
         catalog.submit(createVolume("db", GIB, 3));
-        catalog.submit(new Command.AcquireLease(VOLUME, holder(2, 1), false));
+        catalog.submit(acquireLease(VOLUME, 2));
         change(new Command.Activate(EXTENT, 1, 1, List.of(A, B, C), 1, false));
         change(new Command.RemoveMember(EXTENT, 1, 2, B));
         change(new Command.RemoveMember(EXTENT, 1, 3, C));
-        assertEquals(List.of(A), row().inSync());
-    }
-
-    private Answer.MemberResult change(MemberChange change) {
-        Answer answer = catalog.submit(new Command.ChangeMembers(List.of(change)));
-        return ((Answer.MembersChanged) answer).results().getFirst();
-    }
-
-    private ExtentRow row() {
-        return catalog.tables().extents().get(EXTENT).orElseThrow();
-    }
-
-    private VolumeRow volume() {
-        return catalog.tables().volumes().get(VOLUME).orElseThrow();
-    }
-
-    private void expire(int server) {
-        catalog.submit(new Command.ExpireServer(server(server), 1));
+        assertEquals(List.of(A), row(EXTENT).inSync());
     }
 
     private static Command.OverrideInSync override(MirrorId mirror, long setVersion) {
         return new Command.OverrideInSync(EXTENT, setVersion, mirror, "ann", "it burnt", 5);
     }
 
-    private void done(Command command) {
-        assertEquals(new Answer.Done(), catalog.submit(command));
-    }
-
-    private void refused(ErrorCode code, Command command) {
-        ExtentRow before = row();
-        Answer answer = catalog.submit(command);
-        assertEquals(code, assertInstanceOf(Answer.Rejected.class, answer).code(), "" + answer);
-        assertEquals(before, row());
+    private void refusedWithoutChange(ErrorCode code, Command command) {
+        ExtentRow before = row(EXTENT);
+        refused(code, command);
+        assertEquals(before, row(EXTENT));
     }
 
     @Test
     void promotesTheChosenMirrorAndRecordsIt() {
         expire(1);
         done(override(B, 4));
-        assertEquals(List.of(B), row().inSync());
-        assertEquals(5, row().setVersion());
+        assertEquals(List.of(B), row(EXTENT).inSync());
+        assertEquals(5, row(EXTENT).setVersion());
         assertEquals(
                 List.of(new OverrideRecord(2, 4, List.of(B), List.of(A), "ann", "it burnt", 5)),
-                row().overrides());
-        assertEquals(new Lease(2, Optional.empty()), volume().lease());
-        assertTrue(row().overridden());
+                row(EXTENT).overrides());
+        assertEquals(new Lease(2, Optional.empty()), row(VOLUME).lease());
+        assertTrue(row(EXTENT).overridden());
     }
 
     @Test
@@ -103,10 +79,8 @@ class OverrideTest {
         done(override(B, 4));
         assertFalse(change(new Command.AddMember(EXTENT, 1, 5, C)).applied());
         assertFalse(change(new Command.Activate(EXTENT, 1, 5, List.of(B), 9, true)).applied());
-        assertInstanceOf(
-                Answer.Rejected.class,
-                catalog.submit(new Command.ReleaseLease(VOLUME, holder(2, 1), 1)));
-        Answer next = catalog.submit(new Command.AcquireLease(VOLUME, holder(2, 1), false));
+        rejected(releaseLease(VOLUME, 2, 1));
+        Answer next = catalog.submit(acquireLease(VOLUME, 2));
         assertEquals(3, assertInstanceOf(Answer.LeaseGranted.class, next).epoch());
     }
 
@@ -114,40 +88,40 @@ class OverrideTest {
     void theNextActivationIsLossyWhateverItSays() {
         expire(1);
         done(override(B, 4));
-        catalog.submit(new Command.AcquireLease(VOLUME, holder(2, 1), false));
+        catalog.submit(acquireLease(VOLUME, 2));
         assertTrue(change(new Command.Activate(EXTENT, 3, 5, List.of(B), 7, false)).applied());
-        assertFalse(row().overridden());
-        assertTrue(row().lossUntold());
-        assertEquals(List.of(new EpochStart(1, 1), new EpochStart(3, 7)), row().history());
-        assertEquals(1, row().overrides().size(), "the record stays");
-        catalog.submit(new Command.ReleaseLease(VOLUME, holder(2, 1), 3));
-        catalog.submit(new Command.AcquireLease(VOLUME, holder(3, 1), false));
+        assertFalse(row(EXTENT).overridden());
+        assertTrue(row(EXTENT).lossUntold());
+        assertEquals(List.of(new EpochStart(1, 1), new EpochStart(3, 7)), row(EXTENT).history());
+        assertEquals(1, row(EXTENT).overrides().size(), "the record stays");
+        catalog.submit(releaseLease(VOLUME, 2, 3));
+        catalog.submit(acquireLease(VOLUME, 3));
         assertTrue(change(new Command.Activate(EXTENT, 4, 6, List.of(B), 9, false)).applied());
-        assertEquals(1, row().lossyActivations());
+        assertEquals(1, row(EXTENT).lossyActivations());
     }
 
     @Test
     void aRepetitionHasNoSecondEffect() {
         expire(1);
         done(override(B, 4));
-        ExtentRow after = row();
-        VolumeRow volume = volume();
+        ExtentRow after = row(EXTENT);
+        VolumeRow volume = row(VOLUME);
         done(override(B, 4));
-        assertEquals(after, row());
-        assertEquals(volume, volume());
+        assertEquals(after, row(EXTENT));
+        assertEquals(volume, row(VOLUME));
     }
 
     @Test
     void refusesAStaleSetVersion() {
         expire(1);
-        refused(ErrorCode.CONFLICT, override(B, 3));
+        refusedWithoutChange(ErrorCode.CONFLICT, override(B, 3));
         done(override(B, 4));
-        refused(ErrorCode.CONFLICT, override(C, 4));
+        refusedWithoutChange(ErrorCode.CONFLICT, override(C, 4));
     }
 
     @Test
     void refusesWhileAnInSyncMirrorIsReachable() {
-        refused(ErrorCode.CONFLICT, override(B, 4));
+        refusedWithoutChange(ErrorCode.CONFLICT, override(B, 4));
         done(new Command.ReportDevice(server(1), device(1), true));
         done(override(B, 4));
     }
@@ -156,19 +130,21 @@ class OverrideTest {
     void refusesAMirrorThatCannotBePromoted() {
         expire(1);
         expire(2);
-        refused(ErrorCode.UNAVAILABLE, override(B, 4));
-        refused(ErrorCode.CONFLICT, override(A, 4));
-        refused(ErrorCode.NOT_FOUND, override(new MirrorId(9), 4));
+        refusedWithoutChange(ErrorCode.UNAVAILABLE, override(B, 4));
+        refusedWithoutChange(ErrorCode.CONFLICT, override(A, 4));
+        refusedWithoutChange(ErrorCode.NOT_FOUND, override(new MirrorId(9), 4));
     }
 
     @Test
     void refusesAnInvalidOperatorOrReason() {
         expire(1);
-        refused(
+        refusedWithoutChange(
                 ErrorCode.INVALID,
                 new Command.OverrideInSync(EXTENT, 4, B, "ann", "x".repeat(257), 5));
-        refused(ErrorCode.INVALID, new Command.OverrideInSync(EXTENT, 4, B, " ", "why", 5));
-        refused(ErrorCode.INVALID, new Command.OverrideInSync(EXTENT, 4, B, "ann", "a\nb", 5));
+        refusedWithoutChange(
+                ErrorCode.INVALID, new Command.OverrideInSync(EXTENT, 4, B, " ", "why", 5));
+        refusedWithoutChange(
+                ErrorCode.INVALID, new Command.OverrideInSync(EXTENT, 4, B, "ann", "a\nb", 5));
     }
 
     @Test
@@ -188,20 +164,19 @@ class OverrideTest {
         change(new Command.AddMember(EXTENT, 1, 5, C));
         expire(1);
         done(override(B, 6));
-        assertEquals(List.of(B, C), row().inSync());
-        assertEquals(List.of(A), row().overrides().getLast().abandoned());
+        assertEquals(List.of(B, C), row(EXTENT).inSync());
+        assertEquals(List.of(A), row(EXTENT).overrides().getLast().abandoned());
     }
 
     @Test
     void aMirrorThatReturnedMeanwhileIsNotAbandoned() {
         expire(1);
-        Plan plan = Planner.plan(catalog.tables(), override(B, 4));
-        Event planned = assertInstanceOf(Plan.Proposed.class, plan).event();
-        catalog.submit(new Command.ReturnServer(server(1), 1));
-        ExtentRow before = row();
-        assertInstanceOf(
-                Outcome.Stale.class, Applier.apply((MemoryTables) catalog.tables(), planned));
-        assertEquals(before, row());
+        Plan plan = Planner.plan(tables, override(B, 4));
+        Event planned = eventOf(plan);
+        revive(1);
+        ExtentRow before = row(EXTENT);
+        assertInstanceOf(Outcome.Stale.class, Applier.apply(tables, planned));
+        assertEquals(before, row(EXTENT));
     }
 
     @Test
@@ -210,8 +185,7 @@ class OverrideTest {
         expire(3);
         done(override(B, 4));
         assertEquals(
-                List.of(volume()),
-                CoordinatorWork.needingCoordinator(
-                        catalog.tables(), Observed.NOTHING.view(), server(2)));
+                List.of(row(VOLUME)),
+                CoordinatorWork.needingCoordinator(tables, Observed.NOTHING.view(), server(2)));
     }
 }

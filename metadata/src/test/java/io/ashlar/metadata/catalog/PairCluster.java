@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,7 +30,6 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -126,9 +126,7 @@ final class PairCluster {
         accepted(new Command.SetJob(List.of("db"), new Recurrence(HOURLY, 0), TASK, millis));
         job = tables.jobs().rows().getFirst().id();
         accepted(new Command.SetLabels("db", GOLD, Set.of()));
-        accepted(
-                new Command.SetSelector(
-                        GOLD, ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 1)));
+        accepted(snapshotSelector(GOLD, HOURLY));
         accepted(new Command.ApplySelectors());
         accepted(new Command.RegisterRunner(RUNNER, "runner"));
         accepted(new Command.SetRemote(PairReplication.REMOTE, PairReplication.SETTINGS));
@@ -221,12 +219,7 @@ final class PairCluster {
     }
 
     GroupState group() {
-        return new GroupState(
-                List.of(PEER),
-                PEER,
-                0,
-                Duration.ZERO,
-                new Observed(reports, Set.of(), Map.of(PEER, Event.LEVEL), Map.of(), millis));
+        return Cluster.group(reports, Map.of(PEER, Event.LEVEL), millis);
     }
 
     Plan plan(Command command) {

@@ -2,6 +2,8 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
+import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.Period;
@@ -166,7 +168,7 @@ final class PairCommands {
                 new Command.ExpireSnapshot(id, row.id(), "a full device"),
                 new Command.GiveUpSnapshot(id, row.id(), "too late"),
                 new Command.AdvanceSnapshot(id, row.id(), epoch, SnapshotGroup.Stage.HOLDING),
-                new Command.SnapshotTaken(id, row.id(), epoch, Cluster.cuts(volume, epoch, 9)));
+                snapshotTaken(volume, row.id(), epoch, 9));
         if (id.equals(cluster.db)) {
             add(
                     new Command.CloneSnapshot(
@@ -271,9 +273,7 @@ final class PairCommands {
 
     private void onSelectors() {
         add(
-                new Command.SetSelector(
-                        PairCluster.GOLD,
-                        ScheduleSettings.ofSnapshots(new Recurrence(new Period(7200), 0), 1)),
+                snapshotSelector(PairCluster.GOLD, new Period(7200)),
                 new Command.SetSelector(
                         PairCluster.GOLD,
                         ScheduleSettings.ofBackups(

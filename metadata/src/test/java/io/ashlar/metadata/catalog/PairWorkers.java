@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
+
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
@@ -317,9 +319,7 @@ final class PairWorkers {
             case READY ->
                     new Command.AdvanceSnapshot(
                             row.volume(), row.id(), epoch, SnapshotGroup.Stage.HOLDING);
-            case HOLDING, CUT, TAKEN ->
-                    new Command.SnapshotTaken(
-                            row.volume(), row.id(), epoch, Cluster.cuts(volume, epoch, 5));
+            case HOLDING, CUT, TAKEN -> snapshotTaken(volume, row.id(), epoch, 5);
         };
     }
 

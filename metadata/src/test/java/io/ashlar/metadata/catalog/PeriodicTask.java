@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Command;
@@ -13,8 +14,6 @@ import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
 import io.ashlar.metadata.model.MaintenanceWindow;
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerLoad;
 import java.time.Duration;
 import java.util.List;
@@ -96,12 +95,7 @@ enum PeriodicTask {
                 c.submit(new Command.SetSchedule(List.of("db"), PairCluster.HOURLY, 0, 1));
                 c.millis += Duration.ofHours(1).toMillis();
             }
-            case SELECTORS ->
-                    c.submit(
-                            new Command.SetSelector(
-                                    PairCluster.GOLD,
-                                    ScheduleSettings.ofSnapshots(
-                                            new Recurrence(new Period(60), 0), 1)));
+            case SELECTORS -> c.submit(snapshotSelector(PairCluster.GOLD, new Period(60)));
             case JOBS -> c.runnerBusy = false;
             case SPACE -> {
                 c.workers.startDrill(PairCluster.MIB);

@@ -1,36 +1,33 @@
 package io.ashlar.metadata.catalog;
 
-import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.assertRefused;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.liveServer;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.spaceReport;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
-import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,46 +35,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how fill, capacity and zones decide where new mirrors go. Server n has device n. */
-class PlacementTest {
+class PlacementTest extends CatalogFixture {
 
     private static final long TIB = 1024 * GIB;
     private static final long EXTENT = VolumePolicy.DEFAULT_EXTENT;
     private static final VolumePolicy PLAIN = new VolumePolicy(3, 1);
 
-    private final Catalog catalog = Cluster.catalog(0);
     private final Map<ServerId, ServerReport> reports = new HashMap<>();
 
     private void add(int n, String zone, long capacity, int percentUsed) {
         catalog.submit(register(n, 1, zone, capacity));
         long free = capacity * (100 - percentUsed) / 100;
-        ServerReport report =
-                new ServerReport(
-                                "",
-                                List.of(),
-                                List.of(
-                                        new ServerReport.DeviceSpace(
-                                                device(n), capacity - free, free)))
-                        .withAbilities(ABLE.abilities());
+        ServerReport report = spaceReport(n, capacity - free, free);
         reports.put(server(n), report);
-        catalog.ask(new Query.Heartbeat(server(n), 1, report));
+        heartbeat(n, report);
     }
 
     private Set<ServerId> create(String name, long size, int mirrors) {
-        return view(catalog.submit(createVolume(name, size, mirrors))).servers().keySet();
+        return addVolume(name, size, mirrors).servers().keySet();
     }
 
     private Answer create(VolumePolicy policy) {
-        return catalog.submit(new Command.CreateVolume(new UUID(1, 1), "db", GIB, 0, policy));
+        return catalog.submit(createVolume("db", GIB, policy));
     }
 
     private long mirrorsOn(int n) {
-        return catalog.tables().usage().get(device(n)).orElse(Usage.NONE).mirrors();
+        return tables.usage().get(device(n)).orElse(Usage.NONE).mirrors();
     }
 
     @Test
@@ -152,29 +140,26 @@ class PlacementTest {
      * Copies 96 extents off server 1, with a new placement for every 8, as passes of a repair do.
      */
     private void replaceServerOne() {
-        TablesView tables = catalog.tables();
-        catalog.submit(new Command.DrainServer(server(1), true));
+        drainServer(1);
         List<ExtentRow> extents = new ArrayList<>();
         tables.placed()
                 .scan(
                         DeviceMirror.first(device(1)),
                         DeviceMirror.last(device(1)),
-                        (_, at) -> extents.add(tables.extents().get(at.extent()).orElseThrow()));
+                        (_, at) -> extents.add(row(at.extent())));
         assertEquals(96, extents.size());
         for (int i = 0; i < extents.size(); i += 8) {
             Placement placement = Placement.over(tables, Set.of(), reports);
             for (ExtentRow row : extents.subList(i, i + 8)) {
                 DeviceRow target =
                         placement.placeBeside(PLAIN, row.mirrors(), EXTENT).orElseThrow();
-                assertEquals(
-                        new Answer.Done(),
-                        catalog.submit(
-                                new Command.PlanMirrors(
-                                        row.id(),
-                                        row.planVersion(),
-                                        row.mirrors(),
-                                        List.of(),
-                                        Optional.of(target.id()))));
+                done(
+                        new Command.PlanMirrors(
+                                row.id(),
+                                row.planVersion(),
+                                row.mirrors(),
+                                List.of(),
+                                Optional.of(target.id())));
             }
         }
     }
@@ -209,19 +194,16 @@ class PlacementTest {
         add(2, "a", TIB, 0);
         add(3, "b", TIB, 0);
         add(4, "c", TIB, 100);
-        catalog.submit(new Command.ExpireServer(server(4), 1));
-        Answer.Rejected refusal =
-                assertInstanceOf(Answer.Rejected.class, create(PLAIN.withStrictZones(true)));
-        assertEquals(ErrorCode.UNPLACEABLE, refusal.code());
-        assertTrue(refusal.message().contains("needs 3 zones"), refusal.message());
-        assertEquals(List.of(), catalog.tables().volumes().rows());
+        expire(4);
+        assertRefused(ErrorCode.UNPLACEABLE, "needs 3 zones", create(PLAIN.withStrictZones(true)));
+        assertEquals(List.of(), tables.volumes().rows());
 
-        VolumeRow loose = view(catalog.submit(createVolume("loose", GIB, 3))).volume();
+        VolumeRow loose = addVolume("loose", GIB, 3).volume();
         Command tighten =
                 new Command.ConfigureVolume(loose.id(), PLAIN, PLAIN.withStrictZones(true));
-        assertInstanceOf(Answer.Rejected.class, catalog.submit(tighten));
+        rejected(tighten);
 
-        catalog.submit(new Command.ReturnServer(server(4), 1));
+        revive(4);
         assertTrue(view(create(PLAIN.withStrictZones(true))).servers().containsKey(server(4)));
         assertInstanceOf(Answer.Volume.class, catalog.submit(tighten));
     }
@@ -230,7 +212,7 @@ class PlacementTest {
     void aReplacementSharesAZoneOnlyWithoutStrictZones() {
         add(1, "a", TIB, 0);
         add(2, "a", TIB, 0);
-        Placement placement = Placement.over(catalog.tables(), Set.of(), reports);
+        Placement placement = Placement.over(tables, Set.of(), reports);
         Set<ServerId> taken = Set.of(server(1));
         assertFalse(
                 placement
@@ -244,19 +226,7 @@ class PlacementTest {
     void choosingADeviceDoesNotVisitAllDevices(int zones) {
         MemoryTables tables = new MemoryTables();
         for (int n = 1; n <= 3000; n++) {
-            HostPort address = new HostPort("127.0.0.1", n);
-            tables.servers()
-                    .put(
-                            server(n),
-                            new ServerRow(
-                                    server(n),
-                                    new UUID(5, n),
-                                    "zone-" + n % zones,
-                                    address,
-                                    address,
-                                    ServerState.ALIVE,
-                                    1,
-                                    false));
+            tables.servers().put(server(n), liveServer(n, 1, "zone-" + n % zones));
             tables.devices()
                     .put(
                             device(n),

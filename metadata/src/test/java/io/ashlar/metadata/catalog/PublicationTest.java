@@ -1,10 +1,10 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.catalog;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.refusal;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -23,16 +23,12 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class PublicationTest {
-
-    private final Catalog catalog = catalog(3);
+class PublicationTest extends CatalogFixture {
 
     @BeforeEach
     void make() {
+        startServers(3);
         catalog.submit(createVolume("db", GIB, 2));
-        for (int n = 1; n <= 3; n++) {
-            catalog.ask(new Query.Heartbeat(server(n), 1, Cluster.ABLE));
-        }
     }
 
     private Answer publish(String node, boolean shared) {
@@ -72,8 +68,8 @@ class PublicationTest {
     void aServerThatHasSaidNothingDoesNotServeIt() {
         long volume = view(publish("a", false)).volume().id().value();
         catalog.submit(Cluster.register(4, 1));
-        Command acquire = new Command.AcquireLease(new VolumeId(volume), holder(4, 1), false);
-        assertEquals(ErrorCode.UNAVAILABLE, refusal(catalog.submit(acquire)));
+        Command acquire = acquireLease(new VolumeId(volume), 4);
+        refused(ErrorCode.UNAVAILABLE, acquire);
     }
 
     @Test
@@ -94,37 +90,31 @@ class PublicationTest {
     void needsAllServersToSupportPublications() {
         catalog.ask(new Query.Heartbeat(server(2), 1));
         assertEquals(ErrorCode.WRONG_VERSION, refusal(publish("a", false)));
-        catalog.ask(new Query.Heartbeat(server(2), 1, Cluster.ABLE));
+        heartbeat(2, Cluster.ABLE);
         long volume = view(publish("a", false)).volume().id().value();
         catalog.ask(new Query.Heartbeat(server(2), 1));
-        Command acquire = new Command.AcquireLease(new VolumeId(volume), holder(2, 1), false);
-        assertEquals(ErrorCode.WRONG_VERSION, refusal(catalog.submit(acquire)));
+        Command acquire = acquireLease(new VolumeId(volume), 2);
+        refused(ErrorCode.WRONG_VERSION, acquire);
     }
 
     @Test
     void itsCoordinatorIsToldOnce() {
-        VolumeRow volume = view(catalog.ask(new Query.ShowVolume("db"))).volume();
-        catalog.submit(new Command.AcquireLease(volume.id(), holder(1, 1), false));
+        VolumeRow volume = volume("db");
+        catalog.submit(acquireLease(volume.id(), 1));
         publish("a", false);
-        assertEquals(1, replanned());
-        catalog.submit(new Command.ReleaseLease(volume.id(), holder(1, 1), 1));
-        catalog.submit(new Command.AcquireLease(volume.id(), holder(1, 1), false));
-        assertEquals(0, replanned());
+        assertEquals(1, replanned(1).size());
+        catalog.submit(releaseLease(volume.id(), 1, 1));
+        catalog.submit(acquireLease(volume.id(), 1));
+        assertEquals(0, replanned(1).size());
         publish("a", false);
-        assertEquals(0, replanned(), "nothing has changed");
-    }
-
-    private int replanned() {
-        Answer answer = catalog.ask(new Query.ListReplanned(server(1)));
-        return ((Answer.Volumes) answer).volumes().size();
+        assertEquals(0, replanned(1).size(), "nothing has changed");
     }
 
     @Test
     void aPublishedVolumeIsDeletedByForceOnly() {
         publish("a", false);
-        assertEquals(
-                ErrorCode.IN_USE, refusal(catalog.submit(new Command.DeleteVolume("db", false))));
-        assertEquals(new Answer.Done(), catalog.submit(new Command.DeleteVolume("db", true)));
+        refused(ErrorCode.IN_USE, new Command.DeleteVolume("db", false));
+        done(new Command.DeleteVolume("db", true));
         assertEquals(ErrorCode.NOT_FOUND, refusal(publish("a", false)));
     }
 }

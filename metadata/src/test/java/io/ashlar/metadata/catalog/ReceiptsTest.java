@@ -7,9 +7,8 @@ import static io.ashlar.common.error.ErrorCode.NOT_FOUND;
 import static io.ashlar.metadata.catalog.ApiCluster.job;
 import static io.ashlar.metadata.catalog.ApiCluster.keyed;
 import static io.ashlar.metadata.catalog.ApiCluster.newVolume;
-import static io.ashlar.metadata.catalog.ApiCluster.planSnapshot;
 import static io.ashlar.metadata.catalog.ApiCluster.schedule;
-import static io.ashlar.metadata.catalog.Cluster.view;
+import static io.ashlar.metadata.catalog.Cluster.planSnapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -101,7 +100,7 @@ class ReceiptsTest {
         Command create = keyed(token, 1, newVolume("a-1"));
         cluster.accepted(create);
         cluster.accepted(new Command.RenameVolume("a-1", "a-2", false));
-        assertEquals("a-2", view(cluster.accepted(create)).volume().name());
+        assertEquals("a-2", cluster.volumeAfter(create).name());
         cluster.accepted(new Command.RenameVolume("a-2", "b-2", false));
         cluster.refused(DENIED, create);
         cluster.accepted(new Command.DeleteVolume("b-2", false));
@@ -117,10 +116,9 @@ class ReceiptsTest {
                         Optional.of(new RequestKey(new UUID(9, 1), 2)),
                         Optional.empty(),
                         newVolume("a-2"));
-        assertTrue(cluster.refused(INVALID, other).contains("used for a different request"));
+        cluster.refused(INVALID, "used for a different request", other);
         long second = cluster.token("second", Role.VOLUMES, "a-", Quota.NONE);
-        assertEquals(
-                "a-2", view(cluster.accepted(keyed(second, 1, newVolume("a-2")))).volume().name());
+        assertEquals("a-2", cluster.volumeAfter(keyed(second, 1, newVolume("a-2"))).name());
     }
 
     @Test

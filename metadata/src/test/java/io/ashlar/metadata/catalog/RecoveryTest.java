@@ -1,11 +1,11 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
@@ -17,7 +17,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceGeneration;
-import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorContent;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * Tests which mirrors are kept for an override, and which it accepts. The volume's only mirror has
  * moved from server 1 to server 2, and server 1 still has the old one.
  */
-final class RecoveryTest {
+final class RecoveryTest extends CatalogFixture {
 
     private static final VolumeId VOLUME = new VolumeId(1);
     private static final ExtentId EXTENT = new ExtentId(1);
@@ -42,13 +41,12 @@ final class RecoveryTest {
     private static final MirrorId NEW = new MirrorId(2);
     private static final UnlistedMirror FOUND = new UnlistedMirror(OLD, VOLUME, EXTENT, device(1));
 
-    private final Catalog catalog = Cluster.catalog(1);
-
     @BeforeEach
     void moveTheMirror() {
+        registerServers(1);
         accepted(Cluster.createVolume("v", Cluster.GIB, 1));
         accepted(Cluster.register(2, 1));
-        accepted(new Command.AcquireLease(VOLUME, holder(1, 1), false));
+        accepted(acquireLease(VOLUME, 1));
         change(new Command.Activate(EXTENT, 1, 1, List.of(OLD), 1, false));
         accepted(
                 new Command.PlanMirrors(
@@ -90,16 +88,14 @@ final class RecoveryTest {
         UnlistedMirror future = new UnlistedMirror(new MirrorId(99), VOLUME, EXTENT, device(1));
 
         refused(ErrorCode.INVALID, "not a former", new Command.RelistMirror(holder(1, 1), future));
-        assertInstanceOf(
-                Answer.Rejected.class,
-                catalog.submit(new Command.RelistMirror(holder(2, 1), FOUND)));
+        rejected(new Command.RelistMirror(holder(2, 1), FOUND));
     }
 
     /** The server would otherwise delete the parent that such a mirror reads from. */
     @Test
     void aServerLearnsOfItsCandidatesBeforeItsSessionHasReturned() {
         relist();
-        accepted(new Command.ExpireServer(server(1), 1));
+        expire(1);
         assertEquals(
                 new Answer.Mirrors(List.of(OLD)),
                 catalog.ask(new Query.ListOverrideCandidates(server(1))));
@@ -123,22 +119,22 @@ final class RecoveryTest {
         accepted(override(OLD));
         repair();
 
-        assertEquals(List.of(OLD), row().mirrors());
-        assertEquals(List.of(), row().retiring());
+        assertEquals(List.of(OLD), row(EXTENT).mirrors());
+        assertEquals(List.of(), row(EXTENT).retiring());
     }
 
     @Test
     void aRelistedMirrorIsRemovedWhenTheInSyncMirrorReturns() {
-        accepted(new Command.ExpireServer(server(2), 1));
+        expire(2);
         accepted(new Command.RelistMirror(holder(1, 1), FOUND));
         accepted(new Command.RelistMirror(holder(1, 1), FOUND));
         repair();
-        assertEquals(List.of(NEW, OLD), row().mirrors());
+        assertEquals(List.of(NEW, OLD), row(EXTENT).mirrors());
 
-        accepted(new Command.ReturnServer(server(2), 1));
+        revive(2);
         repair();
 
-        assertEquals(List.of(NEW), row().mirrors());
+        assertEquals(List.of(NEW), row(EXTENT).mirrors());
         assertFalse(needed());
     }
 
@@ -153,7 +149,8 @@ final class RecoveryTest {
 
         accepted(new Command.OverrideWithZeros(override(NEW)));
 
-        assertEquals(List.of(NEW), row().overrides().getLast().abandoned(), "it is recreated");
+        assertEquals(
+                List.of(NEW), row(EXTENT).overrides().getLast().abandoned(), "it is recreated");
         assertTrue(needed(), "the override is pending");
     }
 
@@ -174,7 +171,8 @@ final class RecoveryTest {
     }
 
     private void rollBack() {
-        InSyncMirror mirror = new InSyncMirror(NEW, VOLUME, row().setVersion(), row().flushed());
+        InSyncMirror mirror =
+                new InSyncMirror(NEW, VOLUME, row(EXTENT).setVersion(), row(EXTENT).flushed());
         accepted(new Command.ReportRollback(holder(2, 1), device(2), List.of(mirror)));
     }
 
@@ -185,7 +183,7 @@ final class RecoveryTest {
     }
 
     private void repair() {
-        new Repairs().due(catalog.tables(), 0).forEach(this::accepted);
+        new Repairs().due(tables, 0).forEach(this::accepted);
     }
 
     private boolean needed() {
@@ -200,27 +198,11 @@ final class RecoveryTest {
     private void heartbeat(
             int server, Set<DeviceId> checked, Map<MirrorId, MirrorContent> candidates) {
         ServerLoad load = ServerLoad.NONE.withCheck(new MirrorCheck(checked, candidates));
-        catalog.ask(new Query.Heartbeat(server(server), 1, Cluster.ABLE.withLoad(load)));
+        heartbeat(server, Cluster.ABLE.withLoad(load));
     }
 
     private Command.OverrideInSync override(MirrorId mirror) {
-        return new Command.OverrideInSync(EXTENT, row().setVersion(), mirror, "ann", "image", 5);
-    }
-
-    private ExtentRow row() {
-        return catalog.tables().extents().get(EXTENT).orElseThrow();
-    }
-
-    private void change(Command.MemberChange change) {
-        accepted(new Command.ChangeMembers(List.of(change)));
-    }
-
-    private void accepted(Command command) {
-        Answer answer = catalog.submit(command);
-        assertFalse(answer instanceof Answer.Rejected, answer::toString);
-    }
-
-    private void refused(ErrorCode code, String reason, Command command) {
-        Cluster.assertRefused(code, reason, catalog.submit(command));
+        return new Command.OverrideInSync(
+                EXTENT, row(EXTENT).setVersion(), mirror, "ann", "image", 5);
     }
 }

@@ -31,6 +31,12 @@ final class RewriteAttempt {
         return start(source, force, row -> row);
     }
 
+    /** Starts to restore {@link #BACKUP} to a volume that was never published. */
+    Command startRestore(String previous, RewriteProgress.Undo undo) {
+        RewriteRow row = RewriteRow.of(volume, id, BACKUP, previous, undo, id, "a test");
+        return new Command.StartRewrite(row, 0, false);
+    }
+
     /** Starts an attempt that knows that another source has written. */
     Command replace(RewriteSource source) {
         return start(source, false, RewriteRow::replacing);

@@ -1,10 +1,12 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.answerOf;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
+import static io.ashlar.metadata.catalog.Cluster.spaceReport;
 import static io.ashlar.metadata.catalog.RewriteAttempt.BACKUP;
 import static io.ashlar.metadata.catalog.RewriteAttempt.PREVIOUS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
@@ -28,7 +30,6 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteRow.End;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.TableRow;
 import java.util.Collections;
@@ -72,23 +73,14 @@ class RewritesTest {
     private static List<Command> uses(VolumeId db) {
         return List.of(
                 new Command.PublishVolume("db", "host", false, false),
-                ApiCluster.planSnapshot("db", "half"),
+                Cluster.planSnapshot("db", "half"),
                 new Command.GrowVolume(db, 2 * Cluster.GIB),
                 new Command.RenameVolume("db", "other", false));
     }
 
     @Test
     void theScheduleOfANewVolumeWaitsForItsRestore() {
-        RewriteRow fill =
-                RewriteRow.of(
-                        db,
-                        first.id,
-                        RewriteAttempt.BACKUP,
-                        PREVIOUS,
-                        RewriteProgress.Undo.DELETION,
-                        first.id,
-                        "a test");
-        cluster.accepted(new Command.StartRewrite(fill, 0, false));
+        cluster.accepted(first.startRestore(PREVIOUS, RewriteProgress.Undo.DELETION));
         cluster.accepted(ApiCluster.schedule("db"));
         long later = 4_000_000_000_000L;
         assertEquals(List.of(), new Schedules().due(cluster.tables, Map.of(), later, 0));
@@ -109,9 +101,8 @@ class RewritesTest {
                         new Command.PublishVolume("db", RewriteRow.NODE, false, false),
                         new Command.SetLabels("db", Map.of(), Set.of(RewriteRow.LABEL)));
         for (Command use : Stream.concat(uses(db).stream(), others.stream()).toList()) {
-            assertTrue(
-                    cluster.refused(ErrorCode.IN_USE, use)
-                            .contains("is being rewritten (restore of backup db@monday)"));
+            cluster.refused(
+                    ErrorCode.IN_USE, "is being rewritten (restore of backup db@monday)", use);
         }
         cluster.accepted(new Command.SetLabels("db", Map.of("team", "a"), Set.of()));
 
@@ -141,11 +132,7 @@ class RewritesTest {
 
     @Test
     void theFirstWriteWaitsForEarlierSnapshotsAndNeedsThePreviousContent() {
-        SnapshotId pending =
-                ((Answer.Snapshots) cluster.accepted(ApiCluster.planSnapshot("db", "early")))
-                        .snapshots()
-                        .getFirst()
-                        .id();
+        SnapshotId pending = cluster.plannedSnapshot("db", "early").id();
         cluster.accepted(first.start(BACKUP, false));
         cluster.refused(ErrorCode.UNAVAILABLE, first.write());
         cluster.take(db, pending);
@@ -159,12 +146,8 @@ class RewritesTest {
 
     @Test
     void schedulesRecordWhyTheySkipTheVolume() {
-        long schedule =
-                ((Answer.Schedules) cluster.accepted(ApiCluster.schedule("db")))
-                        .schedules()
-                        .getFirst()
-                        .id();
-        long job = ((Answer.Jobs) cluster.accepted(ApiCluster.job("db"))).jobs().getFirst().id();
+        long schedule = cluster.addSchedule("db");
+        long job = cluster.addJob("db");
         cluster.accepted(new Command.RegisterRunner(1, "runner"));
         halfway(BACKUP);
 
@@ -225,16 +208,7 @@ class RewritesTest {
 
     @Test
     void beforeTheFirstWriteEachAttemptChoosesItsOwnWayBack() {
-        RewriteRow unguarded =
-                RewriteRow.of(
-                        db,
-                        first.id,
-                        BACKUP,
-                        "first",
-                        RewriteProgress.Undo.NONE,
-                        first.id,
-                        "a test");
-        cluster.accepted(new Command.StartRewrite(unguarded, 0, false));
+        cluster.accepted(first.startRestore("first", RewriteProgress.Undo.NONE));
         cluster.accepted(second.start(BACKUP, true));
         assertEquals(PREVIOUS, rewrite().previous());
         assertEquals(RewriteProgress.Undo.SNAPSHOT, rewrite().progress().undo());
@@ -271,7 +245,7 @@ class RewritesTest {
 
         cluster.accepted(first.end(End.FINISHED));
         cluster.accepted(first.end(End.FINISHED));
-        assertInstanceOf(Answer.Rejected.class, cluster.catalog.submit(start));
+        cluster.rejected(start);
         assertEquals(
                 new Answer.Rewrites(List.of(), true, cluster.now),
                 cluster.catalog.ask(
@@ -280,14 +254,7 @@ class RewritesTest {
 
     @Test
     void spaceIsReservedOnEveryMirrorOrRefused() {
-        ServerReport.DeviceSpace space =
-                new ServerReport.DeviceSpace(Cluster.device(1), 70 * Cluster.GIB, 30 * Cluster.GIB);
-        cluster.catalog.ask(
-                new Query.Heartbeat(
-                        Cluster.server(1),
-                        1,
-                        new ServerReport("", List.of(), List.of(space))
-                                .withAbilities(ServerReport.ABILITIES)));
+        cluster.heartbeat(1, spaceReport(1, 70 * Cluster.GIB, 30 * Cluster.GIB));
         cluster.accepted(first.start(BACKUP, false));
 
         cluster.refused(ErrorCode.NO_SPACE, first.update(Phase.PREPARING, 30 * Cluster.GIB, 0, ""));
@@ -302,9 +269,7 @@ class RewritesTest {
     void aNewLeaderReservesNothingUntilTheServersHaveReported() {
         cluster.accepted(first.start(BACKUP, false));
         Plan plan = Planner.plan(cluster.tables, first.update(Phase.PREPARING, 8192, 0, ""));
-        assertEquals(
-                ErrorCode.UNAVAILABLE,
-                ((Answer.Rejected) assertInstanceOf(Plan.Answered.class, plan).answer()).code());
+        assertEquals(ErrorCode.UNAVAILABLE, refusal(answerOf(plan)));
     }
 
     @Test
@@ -331,9 +296,7 @@ class RewritesTest {
         TableRow imported = new NewBeginning(1_800_000_000).of(new TableRow.Rewrite(rewrite()));
         cluster.tables.rewrites().put(db, ((TableRow.Rewrite) imported).row());
 
-        assertTrue(
-                cluster.refused(ErrorCode.CONFLICT, second.start(BACKUP, false))
-                        .contains("imported tables"));
+        cluster.refused(ErrorCode.CONFLICT, "imported tables", second.start(BACKUP, false));
         cluster.accepted(second.start(BACKUP, true));
     }
 
@@ -341,9 +304,7 @@ class RewritesTest {
     void anInterruptedRewriteIsAProblem() {
         halfway(BACKUP);
         Supplier<List<String>> kinds =
-                () ->
-                        ((Answer.Status) cluster.catalog.ask(new Query.ShowStatus()))
-                                .problems().stream().map(Problem::kind).toList();
+                () -> cluster.status().problems().stream().map(Problem::kind).toList();
         assertEquals(List.of(), kinds.get());
         cluster.now += Liveness.TIMEOUT.toMillis();
         assertEquals(List.of(Problem.REWRITE_INTERRUPTED), kinds.get());

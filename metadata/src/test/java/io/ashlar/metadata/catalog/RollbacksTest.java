@@ -1,10 +1,15 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
+import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -15,28 +20,22 @@ import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the tables record flushed positions and rolled-back mirrors. */
-final class RollbacksTest {
+final class RollbacksTest extends CatalogFixture {
 
-    private final Catalog catalog = Cluster.catalog(2);
-    private final VolumeView created =
-            Cluster.view(catalog.submit(Cluster.createVolume("v", Cluster.GIB, 2)));
+    private VolumeId id;
 
     @BeforeEach
     void serve() {
-        catalog.submit(
-                new Command.AcquireLease(created.volume().id(), Cluster.holder(2, 1), false));
-        catalog.submit(
-                Cluster.changeMembers(
-                        new Command.Activate(row().id(), 1, 1, row().mirrors(), 1, false)));
+        registerServers(2);
+        id = addVolume("v", GIB, 2).volume().id();
+        catalog.submit(acquireLease(id, 2));
+        applied(new Command.Activate(row().id(), 1, 1, row().mirrors(), 1, false));
     }
 
     @Test
@@ -50,13 +49,13 @@ final class RollbacksTest {
     void aRollbackEndsTheLeaseDegradesTheVolumeAndHasAnotherServerResyncIt() {
         report(1);
 
-        assertEquals(new Lease(2, Optional.empty()), volume().lease());
-        Answer.Status status = (Answer.Status) catalog.ask(new Query.ShowStatus());
+        assertEquals(new Lease(2, Optional.empty()), row(id).lease());
+        Answer.Status status = status();
         assertEquals(
                 List.of("volume 'v' has 1 of 2 mirrors; rolled back to an older state: server-1"),
                 status.problems().stream().map(Problem::message).toList());
         assertEquals(
-                new Answer.Volumes(List.of(volume())),
+                new Answer.Volumes(List.of(row(id))),
                 catalog.ask(new Query.ListNeglected(Cluster.server(2))));
         assertEquals(List.of(), members(1));
     }
@@ -64,24 +63,14 @@ final class RollbacksTest {
     @Test
     void aReportFromBeforeAChangeOfTheSetIsIgnored() {
         List<InSyncMirror> listed = members(1);
-        catalog.submit(
-                Cluster.changeMembers(
-                        new Command.RemoveMember(
-                                row().id(),
-                                1,
-                                row().setVersion(),
-                                members(2).getFirst().mirror())));
+        removeMember(members(2).getFirst().mirror());
         catalog.submit(new Command.ReportRollback(Cluster.holder(1, 1), Cluster.device(1), listed));
         assertEquals(List.of(), row().rolledBack());
     }
 
     @Test
     void aProcessThatIsNotRegisteredCannotReport() {
-        assertInstanceOf(
-                Answer.Rejected.class,
-                catalog.submit(
-                        new Command.ReportRollback(
-                                Cluster.holder(1, 99), Cluster.device(1), members(1))));
+        rejected(new Command.ReportRollback(Cluster.holder(1, 99), Cluster.device(1), members(1)));
     }
 
     @Test
@@ -106,14 +95,7 @@ final class RollbacksTest {
 
     @Test
     void listsTheMirrorsOfADeviceInPages() {
-        Cluster.view(
-                catalog.submit(
-                        new Command.CreateVolume(
-                                new UUID(1, 1),
-                                "many",
-                                1200L << 20,
-                                1 << 20,
-                                new VolumePolicy(2, 1))));
+        view(catalog.submit(createVolume("many", 1200L << 20, 1 << 20, new VolumePolicy(2, 1))));
         Answer.InSyncMirrors first =
                 (Answer.InSyncMirrors)
                         catalog.ask(new Query.ListInSyncMirrors(Cluster.device(1), 0));
@@ -133,13 +115,9 @@ final class RollbacksTest {
     }
 
     private void report(int server) {
-        assertInstanceOf(
-                Answer.Done.class,
-                catalog.submit(
-                        new Command.ReportRollback(
-                                Cluster.holder(server, 1),
-                                Cluster.device(server),
-                                members(server))));
+        done(
+                new Command.ReportRollback(
+                        Cluster.holder(server, 1), Cluster.device(server), members(server)));
     }
 
     private Answer override(MirrorId mirror) {
@@ -155,10 +133,6 @@ final class RollbacksTest {
     }
 
     private ExtentRow row() {
-        return catalog.tables().extents().get(created.extents().getFirst().id()).orElseThrow();
-    }
-
-    private VolumeRow volume() {
-        return catalog.tables().volumes().get(created.volume().id()).orElseThrow();
+        return firstExtent(id);
     }
 }

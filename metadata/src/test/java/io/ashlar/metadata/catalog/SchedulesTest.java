@@ -1,22 +1,18 @@
 package io.ashlar.metadata.catalog;
 
-import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.cuts;
-import static io.ashlar.metadata.catalog.Cluster.holder;
-import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.plan.SnapshotPlans;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.NewsRow;
@@ -24,7 +20,6 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,18 +31,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the leader runs snapshot schedules. */
-class SchedulesTest {
+class SchedulesTest extends CatalogFixture {
 
     private static final Period HOUR = Period.parse("1h");
 
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(7, 7)), Duration.ofSeconds(2), () -> 5);
     private Schedules leader = new Schedules();
 
     @BeforeEach
     void begin() {
-        catalog.submit(Cluster.register(1, 1));
-        catalog.ask(new Query.Heartbeat(server(1), 1, ABLE));
+        now = 5;
+        startServers(1);
         catalog.submit(createVolume("data", GIB, 1));
         catalog.submit(createVolume("log", GIB, 1));
     }
@@ -63,10 +56,6 @@ class SchedulesTest {
                 .getFirst();
     }
 
-    private Answer.Rejected refused(Command command) {
-        return assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
-    }
-
     /** Runs the scheduler at this time until nothing is due, and takes all planned snapshots. */
     private void pass(String time) {
         long now = Instant.parse(time).toEpochMilli();
@@ -80,15 +69,15 @@ class SchedulesTest {
 
     private List<Command> look(long now) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(now);
-        return leader.due(catalog.tables(), Map.of(), now, nanos);
+        return leader.due(tables, Map.of(), now, nanos);
     }
 
     private void takeAll() {
         List<SnapshotRow> planned = new ArrayList<>();
-        for (SnapshotRow row : catalog.tables().snapshots().rows()) {
+        for (SnapshotRow row : tables.snapshots().rows()) {
             if (!row.taken()) {
                 planned.add(row);
-                catalog.submit(new Command.AcquireLease(row.volume(), holder(1, 1), false));
+                catalog.submit(acquireLease(row.volume(), 1));
             }
         }
         for (var stage : List.of(SnapshotGroup.Stage.READY, SnapshotGroup.Stage.HOLDING)) {
@@ -98,23 +87,16 @@ class SchedulesTest {
                             catalog.submit(
                                     new Command.AdvanceSnapshot(row.volume(), row.id(), 1, stage)));
         }
-        for (SnapshotRow row : planned) {
-            VolumeRow volume = catalog.tables().volumes().get(row.volume()).orElseThrow();
-            assertEquals(
-                    new Answer.Done(),
-                    catalog.submit(
-                            new Command.SnapshotTaken(
-                                    volume.id(), row.id(), 1, cuts(volume, 1, 9))));
-        }
+        planned.forEach(row -> takeAt(row, 9));
     }
 
     private List<String> names(String volume) {
-        VolumeId id = catalog.tables().names().get(volume).orElseThrow();
-        return Views.namedSnapshots(catalog.tables(), id).stream().map(SnapshotRow::name).toList();
+        VolumeId id = tables.names().get(volume).orElseThrow();
+        return Views.namedSnapshots(tables, id).stream().map(SnapshotRow::name).toList();
     }
 
     private List<String> news() {
-        return catalog.tables().news().rows().stream()
+        return tables.news().rows().stream()
                 .filter(row -> row.kind().name().startsWith("S"))
                 .filter(row -> !row.kind().name().startsWith("SERVER"))
                 .map(SchedulesTest::text)
@@ -178,13 +160,13 @@ class SchedulesTest {
         assertEquals(names("data"), names("log"));
         assertEquals(1, names("data").size());
         assertTrue(
-                catalog.tables().snapshots().rows().stream()
+                tables.snapshots().rows().stream()
                         .allMatch(s -> s.group().isPresent() && s.schedule() == row.id()));
         catalog.submit(new Command.DeleteVolume("log", true, true));
         pass("2026-12-23T15:00:00Z");
         assertEquals(List.of("auto-2026-12-23T15-00-00Z-1h"), names("data"));
         catalog.submit(new Command.DeleteVolume("data", true, true));
-        assertEquals(List.of(), catalog.tables().schedules().rows());
+        assertEquals(List.of(), tables.schedules().rows());
     }
 
     @Test
@@ -200,8 +182,7 @@ class SchedulesTest {
         catalog.submit(new Command.RemoveSchedule(now.id(), false));
         pass("2026-12-23T15:00:00Z");
         assertEquals(1, names("data").size());
-        assertEquals(
-                ErrorCode.NOT_FOUND, refused(new Command.RemoveSchedule(now.id(), true)).code());
+        refused(ErrorCode.NOT_FOUND, new Command.RemoveSchedule(now.id(), true));
         ScheduleRow next = scheduled("data", 5);
         pass("2026-12-23T16:00:00Z");
         catalog.submit(new Command.RemoveSchedule(next.id(), true));
@@ -231,11 +212,7 @@ class SchedulesTest {
 
     /** Returns the volumes whose schedules the status reports as failing. */
     private List<String> failing() {
-        Answer answer = catalog.ask(new Query.ShowStatus());
-        return assertInstanceOf(Answer.Status.class, answer).problems().stream()
-                .filter(problem -> problem.kind().equals(Problem.SCHEDULE))
-                .map(Problem::subject)
-                .toList();
+        return problemsOf(Problem.SCHEDULE).stream().map(Problem::subject).toList();
     }
 
     @Test
@@ -270,21 +247,18 @@ class SchedulesTest {
 
     @Test
     void refusesInvalidRequests() {
-        assertEquals(ErrorCode.INVALID, refused(schedule("data", HOUR, 0)).code());
-        assertEquals(ErrorCode.INVALID, refused(schedule("data,data", HOUR, 1)).code());
-        assertEquals(ErrorCode.NOT_FOUND, refused(schedule("none", HOUR, 1)).code());
-        assertEquals(ErrorCode.INVALID, refused(schedule("data", Period.parse("54w"), 1)).code());
-        assertEquals(
-                ErrorCode.INVALID,
-                refused(new Command.SetSchedule(List.of("data"), HOUR, 86_400, 1)).code());
+        refused(ErrorCode.INVALID, schedule("data", HOUR, 0));
+        refused(ErrorCode.INVALID, schedule("data,data", HOUR, 1));
+        refused(ErrorCode.NOT_FOUND, schedule("none", HOUR, 1));
+        refused(ErrorCode.INVALID, schedule("data", Period.parse("54w"), 1));
+        refused(ErrorCode.INVALID, new Command.SetSchedule(List.of("data"), HOUR, 86_400, 1));
         scheduled("data", 200);
-        Answer.Rejected tooMany = refused(schedule("data", Period.parse("1d"), 60));
-        assertTrue(tooMany.message().contains("can keep 48"), tooMany.message());
-        Answer.Rejected twice = refused(schedule("data,log", HOUR, 1));
-        assertEquals(ErrorCode.ALREADY_EXISTS, twice.code());
-        assertTrue(
-                twice.message().contains("'data' already has a schedule with the period 1h"),
-                twice.message());
+        Answer.Rejected tooMany = rejected(schedule("data", Period.parse("1d"), 60));
+        assertContains(tooMany.message(), "can keep 48");
+        refused(
+                ErrorCode.ALREADY_EXISTS,
+                "'data' already has a schedule with the period 1h",
+                schedule("data,log", HOUR, 1));
     }
 
     @Test

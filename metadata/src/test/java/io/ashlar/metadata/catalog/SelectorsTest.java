@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
+import static io.ashlar.metadata.catalog.Cluster.newVolume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,7 +35,6 @@ import io.ashlar.metadata.model.SelectorStatus;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.util.List;
@@ -64,18 +65,8 @@ class SelectorsTest {
     }
 
     private VolumeId create(String name, Map<String, String> labels) {
-        return Cluster.view(
-                        cluster.accepted(
-                                new Command.CreateVolume(
-                                        UUID.randomUUID(),
-                                        name,
-                                        1 << 20,
-                                        0,
-                                        new VolumePolicy(1, 1),
-                                        VolumeRow.DEFAULT_BLOCK_BYTES,
-                                        labels)))
-                .volume()
-                .id();
+        Command create = newVolume(name, 1 << 20, new VolumePolicy(1, 1)).withLabels(labels);
+        return cluster.volumeAfter(create).id();
     }
 
     private void set(Map<String, String> labels, ScheduleSettings settings) {
@@ -103,16 +94,11 @@ class SelectorsTest {
     }
 
     private List<Problem> problems() {
-        return ((Answer.Status) cluster.catalog.ask(new Query.ShowStatus()))
-                .problems().stream()
-                        .filter(problem ->
-                                Set.of(
-                                                Problem.BACKUP,
-                                                Problem.SCHEDULE,
-                                                ProblemKind.SELECTOR_BLOCKED.id(),
-                                                ProblemKind.SELECTOR_FAILING.id())
-                                        .contains(problem.kind()))
-                        .toList();
+        return cluster.problemsOf(
+                Problem.BACKUP,
+                Problem.SCHEDULE,
+                ProblemKind.SELECTOR_BLOCKED.id(),
+                ProblemKind.SELECTOR_FAILING.id());
     }
 
     private void assertOneProblem(String kind, String part) {
@@ -209,9 +195,10 @@ class SelectorsTest {
         VolumeId db = create("db", GOLD);
         set(GOLD, BACKUPS);
         long id = jobs(db).getFirst().id();
-        assertTrue(
-                cluster.refused(ErrorCode.CONFLICT, new Command.RemoveJob(id))
-                        .contains("'ashlar backup unschedule --label tier=gold'"));
+        cluster.refused(
+                ErrorCode.CONFLICT,
+                "'ashlar backup unschedule --label tier=gold'",
+                new Command.RemoveJob(id));
 
         cluster.accepted(ApiCluster.job("db"));
         set(GOLD, backups(DAILY, BackupTask.Keep.ALL));
@@ -503,7 +490,7 @@ class SelectorsTest {
 
         Tables imported = cluster.imported();
         for (Command command : SelectorSync.due(imported)) {
-            Applier.apply(imported, ((Plan.Proposed) Planner.plan(imported, command)).event());
+            Applier.apply(imported, eventOf(Planner.plan(imported, command)));
         }
 
         assertEquals(job, imported.jobs().rows().getFirst());

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.register;
@@ -21,14 +20,14 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerState;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ServerTest {
+class ServerTest extends CatalogFixture {
 
-    private final Catalog catalog = catalog(2);
-
-    private Answer.Rejected rejected(Command command) {
-        return assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
+    @BeforeEach
+    void begin() {
+        registerServers(2);
     }
 
     @Test
@@ -40,26 +39,26 @@ class ServerTest {
     @Test
     void refusesAnotherMachineUnderATakenName() {
         RegisterServer r = register(1, 5);
-        Answer.Rejected answer =
-                rejected(
-                        new RegisterServer(
-                                r.server(),
-                                new UUID(9, 9),
-                                5,
-                                r.zone(),
-                                r.peerAddress(),
-                                r.nbdAddress(),
-                                r.devices()));
-        assertEquals(ErrorCode.ALREADY_EXISTS, answer.code());
-        assertTrue(answer.message().contains("server-1"), answer.message());
+        refused(
+                ErrorCode.ALREADY_EXISTS,
+                "server-1",
+                new RegisterServer(
+                        r.server(),
+                        new UUID(9, 9),
+                        5,
+                        r.zone(),
+                        r.peerAddress(),
+                        r.nbdAddress(),
+                        r.devices()));
     }
 
     @Test
     void refusesADeviceOfAnotherServer() {
         RegisterServer r = register(3, 1);
-        Answer.Rejected answer = rejected(Cluster.offering(r, register(1, 1).devices()));
-        assertEquals(ErrorCode.ALREADY_EXISTS, answer.code());
-        assertTrue(answer.message().contains("server-1"), answer.message());
+        refused(
+                ErrorCode.ALREADY_EXISTS,
+                "server-1",
+                Cluster.offering(r, register(1, 1).devices()));
     }
 
     @Test
@@ -72,37 +71,32 @@ class ServerTest {
     }
 
     private DeviceState state(int n) {
-        return catalog.tables().devices().get(device(n)).map(DeviceRow::state).orElseThrow();
+        return tables.devices().get(device(n)).map(DeviceRow::state).orElseThrow();
     }
 
     @Test
     void placesNothingOnAFailedDevice() {
         catalog.submit(new Command.ReportDevice(server(1), device(1), true));
-        assertEquals(ErrorCode.UNPLACEABLE, rejected(createVolume("db", GIB, 2)).code());
+        refused(ErrorCode.UNPLACEABLE, createVolume("db", GIB, 2));
         catalog.submit(new Command.ReportDevice(server(1), device(1), false));
         assertInstanceOf(Answer.Volume.class, catalog.submit(createVolume("db", GIB, 2)));
-        assertEquals(
-                ErrorCode.NOT_FOUND,
-                rejected(new Command.ReportDevice(server(2), device(1), true)).code());
+        refused(ErrorCode.NOT_FOUND, new Command.ReportDevice(server(2), device(1), true));
     }
 
     @Test
     void anExpiryTouchesTheServersRowOnly() {
         catalog.submit(createVolume("db", GIB, 2));
-        List<ExtentRow> extents = catalog.tables().extents().rows();
-        catalog.submit(new Command.ExpireServer(server(1), 1));
-        assertEquals(extents, catalog.tables().extents().rows());
-        assertEquals(
-                ServerState.EXPIRED,
-                catalog.tables().servers().get(server(1)).orElseThrow().state());
+        List<ExtentRow> extents = tables.extents().rows();
+        expire(1);
+        assertEquals(extents, tables.extents().rows());
+        assertEquals(ServerState.EXPIRED, serverRow(1).state());
     }
 
     @Test
     void anExpiryOfAnEarlierProcessChangesNothing() {
         catalog.submit(register(1, 2));
-        assertEquals(ErrorCode.CONFLICT, rejected(new Command.ExpireServer(server(1), 1)).code());
-        assertEquals(
-                ServerState.ALIVE, catalog.tables().servers().get(server(1)).orElseThrow().state());
+        refused(ErrorCode.CONFLICT, new Command.ExpireServer(server(1), 1));
+        assertEquals(ServerState.ALIVE, serverRow(1).state());
     }
 
     @Test
@@ -119,8 +113,8 @@ class ServerTest {
     @Test
     void countsServersAndVolumesInItsStatus() {
         catalog.submit(createVolume("db", GIB, 2));
-        catalog.submit(new Command.ExpireServer(server(1), 1));
-        Answer.Status status = (Answer.Status) catalog.ask(new Query.ShowStatus());
+        expire(1);
+        Answer.Status status = status();
         assertEquals(Cluster.ID, status.cluster());
         assertEquals(1, status.volumes());
         assertEquals(2, status.servers());

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.observed;
+import static io.ashlar.metadata.catalog.Cluster.spaceReport;
+
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
@@ -18,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -51,12 +53,7 @@ final class ShortDevices {
     void store(VolumeId volume, MirrorSpace.Span... spans) {
         List<SnapshotId> snapshots =
                 Views.snapshots(cluster.tables, volume).stream().map(SnapshotRow::id).toList();
-        for (MirrorId mirror :
-                cluster.tables
-                        .extents()
-                        .get(cluster.row(volume).extents().getFirst())
-                        .orElseThrow()
-                        .mirrors()) {
+        for (MirrorId mirror : cluster.firstExtent(volume).mirrors()) {
             sizes.put(mirror, new MirrorSpace(mirror, true, snapshots, List.of(spans)));
         }
     }
@@ -77,7 +74,7 @@ final class ShortDevices {
             List<Command> due =
                     task.due(
                             cluster.tables,
-                            new Observed(servers.reports(), Set.of(), Map.of()),
+                            observed(servers.reports()),
                             Duration.ofSeconds(seconds++).toNanos());
             due.forEach(cluster::accepted);
             all.addAll(due);
@@ -87,16 +84,8 @@ final class ShortDevices {
 
     private void report(int n) {
         ServerId server = Cluster.server(n);
-        ServerReport.DeviceSpace space =
-                new ServerReport.DeviceSpace(
-                        Cluster.device(n), (USABLE_MIB - freeMib) * MIB, freeMib * MIB);
-        cluster.catalog.ask(
-                new Query.Heartbeat(
-                        server,
-                        1,
-                        new ServerReport("", List.of(), List.of(space))
-                                .withAbilities(level)
-                                .withLoad(load)));
+        ServerReport space = spaceReport(n, (USABLE_MIB - freeMib) * MIB, freeMib * MIB);
+        cluster.heartbeat(n, space.withAbilities(level).withLoad(load));
         List<MirrorSpace> own =
                 sizes.values().stream()
                         .filter(size ->
@@ -106,6 +95,6 @@ final class ShortDevices {
                                         .filter(at -> at.server().equals(server))
                                         .isPresent())
                         .toList();
-        cluster.catalog.ask(new Query.ReportSizes(server, 1, 0, own, List.of(space.device())));
+        cluster.catalog.ask(new Query.ReportSizes(server, 1, 0, own, List.of(Cluster.device(n))));
     }
 }

@@ -15,29 +15,25 @@ import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerLoad;
-import io.ashlar.metadata.table.MemoryTables;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Feeds the rule the latencies of three devices, and applies its commands to a catalog. */
-class SlowDevicesTest {
+class SlowDevicesTest extends CatalogFixture {
 
     private static final int FAST = 1;
     private static final int SLOW = 200;
     private static final int LONG = 100;
 
-    private final Catalog catalog = new Catalog(Cluster.ID, Duration.ofSeconds(2), () -> 1);
     private final SlowDevices rule = new SlowDevices(SlowDevices.INTERVAL);
-    private long now;
+    private long nowNanos;
 
     SlowDevicesTest() {
-        for (int n = 1; n <= 3; n++) {
-            catalog.submit(Cluster.register(n, 1));
-        }
-        rule.due(catalog.tables(), now);
+        now = 1;
+        registerServers(3);
+        rule.due(tables, nowNanos);
     }
 
     private static ServerLoad.DeviceLatency writes(int device, int count, int millis) {
@@ -51,8 +47,8 @@ class SlowDevicesTest {
     private void pass(int intervals, ServerLoad.DeviceLatency... each) {
         for (int i = 0; i < intervals; i++) {
             rule.heard(List.of(each));
-            now += SlowDevices.INTERVAL.toNanos();
-            rule.due(catalog.tables(), now).forEach(catalog::submit);
+            nowNanos += SlowDevices.INTERVAL.toNanos();
+            rule.due(tables, nowNanos).forEach(catalog::submit);
         }
     }
 
@@ -62,7 +58,7 @@ class SlowDevicesTest {
     }
 
     private Set<DeviceId> slow() {
-        return DeviceRow.slowIds(catalog.tables().devices().rows());
+        return DeviceRow.slowIds(tables.devices().rows());
     }
 
     private List<NewsRow> events() {
@@ -82,8 +78,7 @@ class SlowDevicesTest {
         assertEquals(
                 "its writes take 200 ms, and the median of its class is 1 ms",
                 events().getFirst().text());
-        Problem problem =
-                ((Answer.Status) catalog.ask(new Query.ShowStatus())).problems().getFirst();
+        Problem problem = status().problems().getFirst();
         assertEquals(Problem.SLOW_DEVICE, problem.kind());
         assertTrue(problem.message().contains("'ashlar device drain server-2 /disk/2'"));
     }
@@ -127,7 +122,6 @@ class SlowDevicesTest {
     @Test
     void aDeviceIsComparedOnlyWithItsClass() {
         catalog.submit(Cluster.register(4, 1));
-        MemoryTables tables = (MemoryTables) catalog.tables();
         tables.devices()
                 .put(
                         device(4),
@@ -165,9 +159,9 @@ class SlowDevicesTest {
 
     @Test
     void serversAreToldToRereadTheDevices() {
-        Agenda before = Agenda.of(catalog.tables(), Observed.NOTHING, 1, Optional.empty());
+        Agenda before = Agenda.of(tables, Observed.NOTHING, 1, Optional.empty());
         write(SlowDevices.WINDOWS_TO_MARK, FAST, SLOW, FAST);
-        Agenda after = Agenda.of(catalog.tables(), Observed.NOTHING, 2, Optional.of(before));
+        Agenda after = Agenda.of(tables, Observed.NOTHING, 2, Optional.of(before));
         assertNotEquals(before.notice(Cluster.server(1)), after.notice(Cluster.server(1)));
     }
 }

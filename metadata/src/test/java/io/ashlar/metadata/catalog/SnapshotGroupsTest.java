@@ -1,18 +1,13 @@
 package io.ashlar.metadata.catalog;
 
-import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.cuts;
-import static io.ashlar.metadata.catalog.Cluster.holder;
-import static io.ashlar.metadata.catalog.Cluster.server;
-import static io.ashlar.metadata.catalog.Cluster.view;
+import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -24,7 +19,6 @@ import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotGroup.Stage;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -33,26 +27,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests snapshots of several volumes at the same instant. */
-class SnapshotGroupsTest {
+class SnapshotGroupsTest extends CatalogFixture {
 
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(7, 7)), Duration.ofSeconds(2), () -> 5);
     private SnapshotRow data;
     private SnapshotRow log;
 
     @BeforeEach
     void begin() {
-        for (int n = 1; n <= 2; n++) {
-            catalog.submit(Cluster.register(n, 1));
-            catalog.ask(new Query.Heartbeat(server(n), 1, ABLE));
-        }
+        now = 5;
+        startServers(2);
         catalog.submit(createVolume("data", GIB, 2));
         catalog.submit(createVolume("log", GIB, 2));
         List<SnapshotRow> planned = planned(1, "data", "log");
         data = planned.getFirst();
         log = planned.getLast();
-        acquire(1, "data");
-        acquire(2, "log");
+        forceLease(volume("data").id(), 1);
+        forceLease(volume("log").id(), 2);
     }
 
     private static Command plan(int request, String... volumes) {
@@ -70,24 +60,9 @@ class SnapshotGroupsTest {
                 .snapshots();
     }
 
-    private ErrorCode refused(Command command) {
-        return assertInstanceOf(Answer.Rejected.class, catalog.submit(command)).code();
-    }
-
-    private VolumeRow volume(SnapshotRow snapshot) {
-        return catalog.tables().volumes().get(snapshot.volume()).orElseThrow();
-    }
-
-    private void acquire(int n, String volume) {
-        VolumeRow row = view(catalog.ask(new Query.ShowVolume(volume))).volume();
-        assertInstanceOf(
-                Answer.LeaseGranted.class,
-                catalog.submit(new Command.AcquireLease(row.id(), holder(n, 1), true)));
-    }
-
     private Command advance(SnapshotRow snapshot, Stage stage) {
         return new Command.AdvanceSnapshot(
-                snapshot.volume(), snapshot.id(), volume(snapshot).lease().epoch(), stage);
+                snapshot.volume(), snapshot.id(), row(snapshot.volume()).lease().epoch(), stage);
     }
 
     /** Advances one snapshot, and returns the stages of its group. */
@@ -102,14 +77,13 @@ class SnapshotGroupsTest {
     }
 
     private Command cut(SnapshotRow snapshot) {
-        VolumeRow volume = volume(snapshot);
+        VolumeRow volume = row(snapshot.volume());
         long epoch = volume.lease().epoch();
-        return new Command.SnapshotTaken(
-                volume.id(), snapshot.id(), epoch, cuts(volume, epoch, 77));
+        return snapshotTaken(volume, snapshot.id(), epoch, 77);
     }
 
     private List<Boolean> taken() {
-        return catalog.tables().snapshots().rows().stream().map(SnapshotRow::taken).toList();
+        return tables.snapshots().rows().stream().map(SnapshotRow::taken).toList();
     }
 
     @Test
@@ -118,16 +92,16 @@ class SnapshotGroupsTest {
         assertEquals(List.of(Stage.READY, Stage.READY), advanced(log, Stage.READY));
         advanced(data, Stage.HOLDING);
         assertEquals(List.of(Stage.HOLDING, Stage.HOLDING), advanced(log, Stage.HOLDING));
-        assertEquals(new Answer.Done(), catalog.submit(cut(data)));
+        done(cut(data));
         assertEquals(new Answer.Done(), catalog.submit(cut(data)), "a repetition");
         assertEquals(List.of(false, false), taken());
         assertEquals(
                 List.of(Stage.CUT, Stage.HOLDING),
                 stages(catalog.ask(new Query.AwaitSnapshots(data.id(), Stage.CUT))));
 
-        assertEquals(new Answer.Done(), catalog.submit(cut(log)));
+        done(cut(log));
         assertEquals(List.of(true, true), taken());
-        assertEquals(List.of(), catalog.tables().planned().rows());
+        assertEquals(List.of(), tables.planned().rows());
         assertEquals(
                 new Answer.Snapshots(List.of()),
                 catalog.ask(new Query.AwaitSnapshots(data.id(), Stage.CUT)));
@@ -139,7 +113,7 @@ class SnapshotGroupsTest {
     void aVolumeThatGrowsWhileTheGroupWaitsIsTakenWithItsNewSize() {
         advanced(data, Stage.READY);
         catalog.submit(new Command.GrowVolume(data.volume(), 2 * GIB));
-        acquire(2, "data");
+        forceLease(volume("data").id(), 2);
         for (Stage stage : List.of(Stage.READY, Stage.HOLDING)) {
             advanced(data, stage);
             advanced(log, stage);
@@ -150,26 +124,26 @@ class SnapshotGroupsTest {
         assertEquals(List.of(true, true), taken());
         assertEquals(
                 List.of(2 * GIB, GIB),
-                catalog.tables().snapshots().rows().stream().map(SnapshotRow::sizeBytes).toList());
+                tables.snapshots().rows().stream().map(SnapshotRow::sizeBytes).toList());
     }
 
     @Test
     void onlyACoordinatorThatHoldsWritesRecordsItsSnapshotPoint() {
         advanced(data, Stage.READY);
-        assertEquals(ErrorCode.CONFLICT, refused(cut(data)));
-        assertEquals(ErrorCode.CONFLICT, refused(advance(log, Stage.HOLDING)), "never ready");
+        refused(ErrorCode.CONFLICT, cut(data));
+        refused(ErrorCode.CONFLICT, advance(log, Stage.HOLDING)); // it was never ready
         advanced(data, Stage.HOLDING);
-        acquire(2, "data"); // writes resumed after the first coordinator held them
-        assertEquals(ErrorCode.CONFLICT, refused(cut(data)));
-        assertEquals(ErrorCode.CONFLICT, refused(advance(data, Stage.READY)));
-        assertEquals(ErrorCode.CONFLICT, refused(advance(data, Stage.HOLDING)));
+        forceLease(volume("data").id(), 2); // writes resumed after the first coordinator held them
+        refused(ErrorCode.CONFLICT, cut(data));
+        refused(ErrorCode.CONFLICT, advance(data, Stage.READY));
+        refused(ErrorCode.CONFLICT, advance(data, Stage.HOLDING));
     }
 
     @Test
     void aNewCoordinatorMustReportReadyAgain() {
         advanced(data, Stage.READY);
-        acquire(2, "data");
-        assertEquals(ErrorCode.CONFLICT, refused(advance(data, Stage.HOLDING)));
+        forceLease(volume("data").id(), 2);
+        refused(ErrorCode.CONFLICT, advance(data, Stage.HOLDING));
         advanced(data, Stage.READY);
         advanced(data, Stage.HOLDING);
     }
@@ -179,14 +153,14 @@ class SnapshotGroupsTest {
         advanced(data, Stage.READY);
         advanced(log, Stage.READY);
         advanced(data, Stage.HOLDING);
-        assertEquals(new Answer.Done(), catalog.submit(cut(data)));
+        done(cut(data));
         Command giveUp = new Command.GiveUpSnapshot(data.volume(), data.id(), "held for 500 ms");
-        assertEquals(new Answer.Done(), catalog.submit(giveUp));
+        done(giveUp);
         assertEquals(new Answer.Done(), catalog.submit(giveUp), "a repetition");
         assertEquals(List.of(), taken());
-        assertEquals(List.of(), catalog.tables().planned().rows());
-        assertEquals(ErrorCode.NOT_FOUND, refused(advance(log, Stage.HOLDING)));
-        NewsRow news = catalog.tables().news().rows().getLast();
+        assertEquals(List.of(), tables.planned().rows());
+        refused(ErrorCode.NOT_FOUND, advance(log, Stage.HOLDING));
+        NewsRow news = tables.news().rows().getLast();
         assertEquals(NewsKind.SNAPSHOT_FAILED, news.kind());
         assertEquals("data", news.volume());
         assertEquals("s1", news.other());
@@ -198,19 +172,18 @@ class SnapshotGroupsTest {
         catalog.submit(new Command.DeleteSnapshot("log", "s1"));
         assertEquals(List.of(), taken());
         planned(2, "log", "data");
-        assertEquals(
-                new Answer.Done(), catalog.submit(new Command.DeleteVolume("data", true, true)));
+        done(new Command.DeleteVolume("data", true, true));
         assertEquals(List.of(), taken());
-        assertEquals(List.of(), catalog.tables().planned().rows());
+        assertEquals(List.of(), tables.planned().rows());
     }
 
     @Test
     void needVolumesOfTheirOwnAndAreNotTooMany() {
-        assertEquals(ErrorCode.INVALID, refused(plan(2, "data", "data")));
-        assertEquals(ErrorCode.NOT_FOUND, refused(plan(2, "data", "none")));
+        refused(ErrorCode.INVALID, plan(2, "data", "data"));
+        refused(ErrorCode.NOT_FOUND, plan(2, "data", "none"));
         List<String> many = new ArrayList<>();
         IntStream.rangeClosed(0, SnapshotPlans.MAX_PER_GROUP).forEach(i -> many.add("v" + i));
-        assertEquals(ErrorCode.INVALID, refused(plan(2, many.toArray(String[]::new))));
+        refused(ErrorCode.INVALID, plan(2, many.toArray(String[]::new)));
         assertEquals(List.of(false, false), taken());
     }
 

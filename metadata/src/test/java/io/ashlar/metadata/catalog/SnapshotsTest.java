@@ -2,11 +2,13 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.answerOf;
+import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.cuts;
-import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
+import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -25,8 +27,6 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.table.MemoryTables;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,17 +36,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class SnapshotsTest {
+class SnapshotsTest extends CatalogFixture {
 
     private static final long NOON = 1_795_000_000_000L;
 
-    private final Catalog catalog = Cluster.catalog(3);
-
     @BeforeEach
     void begin() {
-        for (int n = 1; n <= 3; n++) {
-            catalog.ask(new Query.Heartbeat(server(n), 1, ABLE));
-        }
+        startServers(3);
         catalog.submit(createVolume("db", 20 * GIB, 2));
         catalog.submit(createVolume("log", GIB, 2));
     }
@@ -66,27 +62,17 @@ class SnapshotsTest {
                 .snapshots();
     }
 
-    private Answer.Rejected refused(Command command) {
-        return assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
-    }
-
-    private VolumeRow volume(String name) {
-        return view(catalog.ask(new Query.ShowVolume(name))).volume();
-    }
-
     private List<SnapshotRow> shown(String volume) {
         return view(catalog.ask(new Query.ShowVolume(volume))).snapshots();
     }
 
     /** Grants a volume's lease to server n, and returns the epoch. */
     private long acquire(int n, String volume) {
-        Command acquire = new Command.AcquireLease(volume(volume).id(), holder(n, 1), true);
-        return assertInstanceOf(Answer.LeaseGranted.class, catalog.submit(acquire)).epoch();
+        return forceLease(volume(volume).id(), n);
     }
 
     private Command.SnapshotTaken taken(SnapshotRow snapshot, String volume, long epoch) {
-        return new Command.SnapshotTaken(
-                snapshot.volume(), snapshot.id(), epoch, cuts(volume(volume), epoch, 77));
+        return snapshotTaken(volume(volume), snapshot.id(), epoch, 77);
     }
 
     @Test
@@ -99,7 +85,7 @@ class SnapshotsTest {
 
         long epoch = acquire(1, "db");
         Command.SnapshotTaken word = taken(monday, "db", epoch);
-        assertEquals(new Answer.Done(), catalog.submit(word));
+        done(word);
         assertEquals(new Answer.Done(), catalog.submit(word), "a repetition");
         assertEquals(List.of(monday.taken(word.cuts())), shown("db"));
         assertTrue(!shown("log").getFirst().taken());
@@ -160,13 +146,13 @@ class SnapshotsTest {
         assertEquals(2, shown("db").size());
 
         catalog.submit(new Command.DeleteSnapshot("log", "monday"));
-        assertEquals(ErrorCode.CONFLICT, refused(plan(1, "db@monday", "log@monday")).code());
+        refused(ErrorCode.CONFLICT, plan(1, "db@monday", "log@monday"));
     }
 
     @Test
     void neverShareAnIdWithAVolumeOrAnotherSnapshot() {
         long last = planned(1, "db@a", "db@b").getLast().id().value();
-        long next = view(catalog.submit(createVolume("new", GIB, 1))).volume().id().value();
+        long next = addVolume("new", GIB, 1).volume().id().value();
         assertEquals(last + 1, next);
         assertEquals(next + 1, planned(2, "new@a").getFirst().id().value());
     }
@@ -174,13 +160,11 @@ class SnapshotsTest {
     @Test
     void allOfARequestArePlannedOrNone() {
         planned(1, "log@monday");
-        Answer.Rejected taken = refused(plan(2, "db@monday", "log@monday"));
-        assertEquals(ErrorCode.ALREADY_EXISTS, taken.code());
-        assertTrue(taken.message().contains("'log@monday'"), taken.message());
-        assertEquals(ErrorCode.NOT_FOUND, refused(plan(3, "db@monday", "no@monday")).code());
-        assertEquals(ErrorCode.ALREADY_EXISTS, refused(plan(4, "db@a", "db@a")).code());
-        assertEquals(ErrorCode.INVALID, refused(plan(5, "db@a", "log@a b")).code());
-        assertEquals(ErrorCode.INVALID, refused(plan(6)).code());
+        refused(ErrorCode.ALREADY_EXISTS, "'log@monday'", plan(2, "db@monday", "log@monday"));
+        refused(ErrorCode.NOT_FOUND, plan(3, "db@monday", "no@monday"));
+        refused(ErrorCode.ALREADY_EXISTS, plan(4, "db@a", "db@a"));
+        refused(ErrorCode.INVALID, plan(5, "db@a", "log@a b"));
+        refused(ErrorCode.INVALID, plan(6));
         assertEquals(List.of(), shown("db"));
     }
 
@@ -191,9 +175,7 @@ class SnapshotsTest {
                         .mapToObj(i -> "db@" + i)
                         .toArray(String[]::new);
         planned(1, most);
-        Answer.Rejected answer = refused(plan(2, "db@one-more"));
-        assertEquals(ErrorCode.INVALID, answer.code());
-        assertTrue(answer.message().contains("'db@0'"), answer.message());
+        refused(ErrorCode.INVALID, "'db@0'", plan(2, "db@one-more"));
         catalog.submit(new Command.DeleteSnapshot("db", "0"));
         planned(2, "db@one-more");
         assertEquals(SnapshotPlans.MAX_PER_VOLUME, shown("db").size());
@@ -201,17 +183,14 @@ class SnapshotsTest {
 
     @Test
     void needEveryLivingServerToKnowThem() {
-        catalog.ask(
-                new Query.Heartbeat(server(2), 1, new ServerReport("0.1.0", List.of(), List.of())));
-        Answer.Rejected old = refused(plan(1, "db@monday"));
-        assertEquals(ErrorCode.WRONG_VERSION, old.code());
-        assertTrue(old.message().contains("'server-2'"), old.message());
+        heartbeat(2, new ServerReport("0.1.0", List.of(), List.of()));
+        refused(ErrorCode.WRONG_VERSION, "'server-2'", plan(1, "db@monday"));
 
-        catalog.submit(new Command.ExpireServer(server(2), 1));
+        expire(2);
         planned(1, "db@monday");
 
         catalog.submit(register(2, 2)); // a new process, without a heartbeat yet
-        assertEquals(ErrorCode.UNAVAILABLE, refused(plan(2, "db@tuesday")).code());
+        refused(ErrorCode.UNAVAILABLE, plan(2, "db@tuesday"));
         catalog.ask(new Query.Heartbeat(server(2), 2, ABLE));
         planned(2, "db@tuesday");
     }
@@ -219,19 +198,14 @@ class SnapshotsTest {
     @Test
     void needEveryMetadataPeerToKnowThem() {
         List<String> peers = List.of("m1@10.0.0.1:7101", "m2@10.0.0.2:7101");
-        Observed observed =
-                new Observed(
-                        Cluster.able(catalog.tables()),
-                        Set.of(),
+        GroupState group =
+                Cluster.group(
+                        Cluster.able(tables),
                         Map.of(peers.getFirst(), Event.LEVEL, peers.getLast(), 2));
-        GroupState group = new GroupState(peers, "m1", 9, Duration.ofSeconds(2), observed);
-        Plan.Answered plan =
-                assertInstanceOf(
-                        Plan.Answered.class,
-                        Planner.plan(catalog.tables(), group, plan(1, "db@monday")));
-        Answer.Rejected answer = assertInstanceOf(Answer.Rejected.class, plan.answer());
+        Plan plan = Planner.plan(tables, group, plan(1, "db@monday"));
+        Answer.Rejected answer = assertInstanceOf(Answer.Rejected.class, answerOf(plan));
         assertEquals(ErrorCode.WRONG_VERSION, answer.code());
-        assertTrue(answer.message().contains("m2@10.0.0.2:7101"), answer.message());
+        assertContains(answer.message(), "m2@10.0.0.2:7101");
         assertTrue(!answer.message().contains("m1@"), answer.message());
     }
 
@@ -240,11 +214,11 @@ class SnapshotsTest {
         SnapshotRow monday = planned(1, "db@monday").getFirst();
         long before = acquire(1, "db");
         long now = acquire(2, "db");
-        assertEquals(ErrorCode.CONFLICT, refused(taken(monday, "db", before)).code());
-        assertEquals(new Answer.Done(), catalog.submit(taken(monday, "db", now)));
+        refused(ErrorCode.CONFLICT, taken(monday, "db", before));
+        done(taken(monday, "db", now));
         assertEquals(now, shown("db").getFirst().cuts().getFirst().epoch());
         long later = acquire(3, "db");
-        assertEquals(ErrorCode.CONFLICT, refused(taken(monday, "db", later)).code());
+        refused(ErrorCode.CONFLICT, taken(monday, "db", later));
     }
 
     @Test
@@ -253,10 +227,9 @@ class SnapshotsTest {
         VolumeRow before = volume("db");
         catalog.submit(new Command.GrowVolume(before.id(), 40 * GIB));
         SnapshotRow monday = planned(1, "db@monday").getFirst();
-        Command small =
-                new Command.SnapshotTaken(before.id(), monday.id(), epoch, cuts(before, epoch, 77));
-        assertEquals(ErrorCode.CONFLICT, refused(small).code());
-        assertEquals(new Answer.Done(), catalog.submit(taken(monday, "db", epoch)));
+        Command small = snapshotTaken(before, monday.id(), epoch, 77);
+        refused(ErrorCode.CONFLICT, small);
+        done(taken(monday, "db", epoch));
     }
 
     @Test
@@ -265,14 +238,14 @@ class SnapshotsTest {
         catalog.submit(new Command.GrowVolume(monday.volume(), 21 * GIB));
 
         Command word = taken(monday, "db", acquire(1, "db"));
-        assertEquals(new Answer.Done(), catalog.submit(word));
+        done(word);
         assertEquals(new Answer.Done(), catalog.submit(word), "a repetition");
 
         assertEquals(21 * GIB, shown("db").getFirst().sizeBytes());
         Command clone =
                 new Command.CloneSnapshot(
                         new UUID(0xC, 1), "db", "monday", "copy", 0, volume("db").policy());
-        assertEquals(21 * GIB, view(catalog.submit(clone)).volume().sizeBytes());
+        assertEquals(21 * GIB, volumeAfter(clone).sizeBytes());
     }
 
     @Test
@@ -282,9 +255,9 @@ class SnapshotsTest {
         long epoch = acquire(1, "db");
         catalog.submit(new Command.GrowVolume(monday.volume(), 22 * GIB));
 
-        assertEquals(ErrorCode.CONFLICT, refused(taken(monday, "db", epoch)).code());
+        refused(ErrorCode.CONFLICT, taken(monday, "db", epoch));
 
-        assertEquals(new Answer.Done(), catalog.submit(taken(monday, "db", acquire(2, "db"))));
+        done(taken(monday, "db", acquire(2, "db")));
         assertEquals(22 * GIB, shown("db").getFirst().sizeBytes());
     }
 
@@ -294,25 +267,18 @@ class SnapshotsTest {
         catalog.submit(new Command.GrowVolume(monday.volume(), 21 * GIB));
         Command word = taken(monday, "db", acquire(1, "db"));
         String peer = "m1@10.0.0.1:7101";
-        Observed observed = new Observed(Cluster.able(catalog.tables()), Set.of(), Map.of(peer, 6));
-        GroupState group = new GroupState(List.of(peer), "m1", 9, Duration.ofSeconds(2), observed);
+        GroupState group = Cluster.group(Cluster.able(tables), Map.of(peer, 6));
 
-        Plan plan = Planner.plan(catalog.tables(), group, word);
+        Plan plan = Planner.plan(tables, group, word);
 
-        assertInstanceOf(
-                Event.SnapshotGivenUp.class, assertInstanceOf(Plan.Proposed.class, plan).event());
+        assertInstanceOf(Event.SnapshotGivenUp.class, eventOf(plan));
     }
 
     @Test
     void theLeaseHolderIsToldOrElseAServerWithAMirror() {
         VolumeId db = volume("db").id();
         planned(1, "db@monday");
-        List<VolumeId> careful =
-                IntStream.rangeClosed(1, 3)
-                        .mapToObj(n -> catalog.ask(new Query.ListNeglected(server(n))))
-                        .flatMap(a -> ((Answer.Volumes) a).volumes().stream().map(VolumeRow::id))
-                        .toList();
-        assertEquals(List.of(db), careful, "one server only");
+        assertEquals(List.of(db), neglected(1, 2, 3), "one server only");
 
         long epoch = acquire(3, "db");
         assertEquals(List.of(db), heard(3));
@@ -326,34 +292,23 @@ class SnapshotsTest {
     }
 
     private List<VolumeId> heard(int n) {
-        Answer answer = catalog.ask(new Query.Heartbeat(server(n), 1, ABLE));
-        return assertInstanceOf(Answer.Heard.class, answer).snapshots();
-    }
-
-    private List<VolumeId> replanned(int n) {
-        Answer answer = catalog.ask(new Query.ListReplanned(server(n)));
-        return ((Answer.Volumes) answer).volumes().stream().map(VolumeRow::id).toList();
+        return heartbeat(n, ABLE).snapshots();
     }
 
     @Test
     void aVolumeEndsWithItsSnapshotsOnlyIfThatIsSaid() {
         planned(1, "db@monday", "db@tuesday", "log@monday");
-        Answer.Rejected answer = refused(new Command.DeleteVolume("db", true));
-        assertEquals(ErrorCode.CONFLICT, answer.code());
-        assertTrue(answer.message().contains("2 snapshots"), answer.message());
-        assertEquals(
-                new Answer.Done(), catalog.submit(new Command.DeleteVolume("db", false, true)));
-        assertEquals(List.of(shown("log").getFirst()), catalog.tables().snapshots().rows());
-        assertEquals(1, catalog.tables().planned().rows().size());
+        refused(ErrorCode.CONFLICT, "2 snapshots", new Command.DeleteVolume("db", true));
+        done(new Command.DeleteVolume("db", false, true));
+        assertEquals(List.of(shown("log").getFirst()), tables.snapshots().rows());
+        assertEquals(1, tables.planned().rows().size());
     }
 
     @Test
     void aDeletionThatDidNotKnowOfASnapshotIsPlannedAgain() {
-        Plan plan = Planner.plan(catalog.tables(), new Command.DeleteVolume("db", false));
+        Plan plan = Planner.plan(tables, new Command.DeleteVolume("db", false));
         planned(1, "db@monday");
-        MemoryTables tables = (MemoryTables) catalog.tables();
-        assertInstanceOf(
-                Outcome.Stale.class, Applier.apply(tables, ((Plan.Proposed) plan).event()));
+        assertInstanceOf(Outcome.Stale.class, Applier.apply(tables, eventOf(plan)));
         assertEquals(1, shown("db").size());
     }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -58,12 +57,7 @@ class SpaceOrderTest {
     private final VolumeId db = cluster.make("db");
 
     private SnapshotId scheduled(VolumeId volume) {
-        long schedule =
-                ((Answer.Schedules)
-                                cluster.accepted(ApiCluster.schedule(cluster.row(volume).name())))
-                        .schedules()
-                        .getFirst()
-                        .id();
+        long schedule = cluster.addSchedule(cluster.row(volume).name());
         cluster.now += 3_600_000;
         cluster.accepted(new Command.FireSchedule(schedule, cluster.now, cluster.now));
         return cluster.take(volume, snapshots(volume).getLast());
@@ -220,17 +214,8 @@ class SpaceOrderTest {
         cluster.accepted(Cluster.register(4, 1));
         List<VolumeId> volumes = List.of(mail, db, web);
         for (int n = 1; n <= 3; n++) {
-            ExtentRow row =
-                    cluster.tables
-                            .extents()
-                            .get(cluster.row(volumes.get(n - 1)).extents().getFirst())
-                            .orElseThrow();
-            DeviceId source = Cluster.device(n);
-            List<MirrorId> retiring =
-                    row.mirrors().stream()
-                            .filter(mirror ->
-                                    Views.device(cluster.tables, mirror).id().equals(source))
-                            .toList();
+            ExtentRow row = cluster.firstExtent(volumes.get(n - 1));
+            List<MirrorId> retiring = List.of(cluster.mirrorOnServer(row.id(), n));
             cluster.accepted(
                     new Command.PlanMirrors(
                             row.id(),
@@ -242,7 +227,7 @@ class SpaceOrderTest {
         assertNothingGoes();
 
         if (fails) {
-            cluster.accepted(new Command.ExpireServer(Cluster.server(4), 1));
+            cluster.expire(4);
         } else {
             assertEquals(
                     List.of(),
@@ -385,7 +370,7 @@ class SpaceOrderTest {
     void aNearlyFullPrimaryOffersOnlyItsFinalPoint() {
         replicate(false);
         devices.run(1);
-        assertTrue(cluster.refused(ErrorCode.NO_SPACE, REQUEST_POINT).contains("/disk/1"));
+        cluster.refused(ErrorCode.NO_SPACE, "/disk/1", REQUEST_POINT);
 
         cluster.accepted(new Command.ChangeRole(PairReplication.GROUP, RoleChange.DEMOTE));
         cluster.accepted(REQUEST_POINT);

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.moveMirror;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.ThinCluster.MIB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,7 +17,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
-import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.RewriteProgress;
@@ -56,7 +57,7 @@ class SpaceRuleTest {
     }
 
     private void lose(int server) {
-        cluster.kill(server);
+        cluster.expire(server);
         cluster.run(1);
         cluster.step(Duration.ofMinutes(11).toNanos());
     }
@@ -67,23 +68,14 @@ class SpaceRuleTest {
                 .toList();
     }
 
-    private Answer.Status status() {
-        return (Answer.Status) cluster.catalog.ask(new Query.ShowStatus());
-    }
-
     private List<String> problems(String kind) {
-        return status().problems().stream()
-                .filter(problem -> problem.kind().equals(kind))
-                .map(Problem::message)
-                .toList();
+        return cluster.problemsOf(kind).stream().map(Problem::message).toList();
     }
 
     private void assertProblem(String kind, String... parts) {
         List<String> messages = problems(kind);
         assertEquals(1, messages.size(), messages::toString);
-        for (String part : parts) {
-            assertTrue(messages.getFirst().contains(part), messages.getFirst());
-        }
+        assertContains(messages.getFirst(), parts);
     }
 
     private void report(int server, SpaceDemand demand) {
@@ -101,9 +93,7 @@ class SpaceRuleTest {
         MirrorId mirror = cluster.row(volume.extents().getFirst()).mirrors().getFirst();
         boolean copying = cluster.copying;
         cluster.copying = true;
-        cluster.done(
-                new Command.MoveMirrors(
-                        List.of(mirror), List.of(device(30)), MirrorMove.Reason.OPERATOR));
+        cluster.done(moveMirror(mirror, 30));
         cluster.settle();
         cluster.copying = copying;
         return volume;
@@ -148,7 +138,7 @@ class SpaceRuleTest {
         cluster.foreign.clear();
         cluster.run(30);
         assertEquals(4, onServer3().size());
-        assertEquals(List.of(), status().problems());
+        assertEquals(List.of(), cluster.status().problems());
     }
 
     @Test
@@ -168,12 +158,7 @@ class SpaceRuleTest {
         cluster.copying = false;
         lose(2);
         for (ExtentId id : onServer3()) {
-            cluster.change(
-                    new Command.AddMember(
-                            id,
-                            cluster.tables.volumes().get(db.id()).orElseThrow().lease().epoch(),
-                            cluster.row(id).setVersion(),
-                            cluster.mirrorOn(id, 30)));
+            cluster.addMember(cluster.mirrorOn(id, 30));
         }
         cluster.run(2);
 
@@ -203,7 +188,7 @@ class SpaceRuleTest {
 
     @Test
     void aDrainWaitsForSpace() {
-        cluster.done(new Command.DrainServer(server(2), true));
+        cluster.drainServer(2);
         cluster.run(30);
 
         assertEquals(2, onServer3().size());
@@ -220,11 +205,7 @@ class SpaceRuleTest {
         cluster.run(1);
 
         MirrorId mirror = cluster.mirrorOn(other.extents().getFirst(), 10);
-        Answer answer =
-                cluster.catalog.submit(
-                        new Command.MoveMirrors(
-                                List.of(mirror), List.of(device(30)), MirrorMove.Reason.OPERATOR));
-        assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(Answer.Rejected.class, answer).code());
+        cluster.refused(ErrorCode.NO_SPACE, moveMirror(mirror, 30));
     }
 
     @Test
@@ -236,16 +217,8 @@ class SpaceRuleTest {
                 cluster.catalog.submit(attempt.start(RewriteAttempt.BACKUP, false)));
         cluster.done(attempt.update(RewriteProgress.Phase.PREPARING, 200 * MIB, 0, ""));
 
-        Answer answer =
-                cluster.catalog.submit(
-                        new Command.MoveMirrors(
-                                List.of(cluster.mirrorOn(rewritten, 10)),
-                                List.of(device(30)),
-                                MirrorMove.Reason.OPERATOR));
-        assertTrue(
-                assertInstanceOf(Answer.Rejected.class, answer)
-                        .message()
-                        .contains("it needs 300MiB"));
+        Command move = moveMirror(cluster.mirrorOn(rewritten, 10), 30);
+        assertContains(cluster.rejected(move).message(), "it needs 300MiB");
 
         lose(2);
         cluster.run(30);
@@ -257,10 +230,8 @@ class SpaceRuleTest {
         VolumeRow other = cluster.create("other", 1, TWO, () -> 200);
         cluster.copying = false;
         MirrorId mirror = cluster.mirrorOn(other.extents().getFirst(), 10);
-        cluster.done(
-                new Command.MoveMirrors(
-                        List.of(mirror), List.of(device(30)), MirrorMove.Reason.OPERATOR));
-        cluster.done(new Command.DrainServer(server(2), true));
+        cluster.done(moveMirror(mirror, 30));
+        cluster.drainServer(2);
         cluster.run(10);
 
         assertEquals(List.of(), onServer3());
@@ -296,12 +267,7 @@ class SpaceRuleTest {
         cluster.foreign.put(device(20), 3350 * MIB);
         ExtentId extent = db.extents().getFirst();
         MirrorId stale = cluster.mirrorOn(extent, 20);
-        cluster.change(
-                new Command.RemoveMember(
-                        extent,
-                        cluster.tables.volumes().get(db.id()).orElseThrow().lease().epoch(),
-                        cluster.row(extent).setVersion(),
-                        stale));
+        cluster.removeMember(stale);
         report(2, new SpaceDemand(List.of(), List.of(new SpaceDemand.RefusedCopy(stale, false))));
         cluster.run(2);
         return stale;
@@ -314,12 +280,7 @@ class SpaceRuleTest {
         assertEquals(List.of(), grants(2).awaited());
         assertEquals(Set.of(device(10), device(20), device(30)), cluster.devicesOf(extent));
 
-        cluster.change(
-                new Command.AddMember(
-                        extent,
-                        cluster.tables.volumes().get(db.id()).orElseThrow().lease().epoch(),
-                        cluster.row(extent).setVersion(),
-                        cluster.mirrorOn(extent, 30)));
+        cluster.addMember(cluster.mirrorOn(extent, 30));
         cluster.run(2);
         assertEquals(Set.of(device(10), device(30)), cluster.devicesOf(extent));
     }
@@ -372,14 +333,8 @@ class SpaceRuleTest {
         VolumeRow other = volumeOnServer3("other");
         VolumeRow volume = volumeOnServer3("rewritten");
         RewriteAttempt attempt = new RewriteAttempt(cluster.tables, volume.id());
-        for (Command step :
-                List.of(
-                        attempt.start(RewriteAttempt.BACKUP, true),
-                        attempt.update(
-                                RewriteProgress.Phase.PREPARING, 300 * MIB, 100 * MIB, ""))) {
-            Answer answer = cluster.catalog.submit(step);
-            assertFalse(answer instanceof Answer.Rejected, answer::toString);
-        }
+        cluster.accepted(attempt.start(RewriteAttempt.BACKUP, true));
+        cluster.accepted(attempt.update(RewriteProgress.Phase.PREPARING, 300 * MIB, 100 * MIB, ""));
 
         assertEquals(Optional.empty(), shortage(volume, 250));
         assertTrue(shortage(other, 51).isPresent());
@@ -434,7 +389,7 @@ class SpaceRuleTest {
         cluster.copying = false;
         reportFlattens(flatten(volumeOnServer3("clone"), 200, true));
 
-        cluster.done(new Command.DrainServer(server(2), true));
+        cluster.drainServer(2);
         cluster.run(10);
         assertEquals(List.of(), onServer3());
 

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -33,20 +31,16 @@ class SpareCapacityTest {
     }
 
     private static List<Problem> warnings(ThinCluster cluster) {
-        return ((Answer.Status) cluster.catalog.ask(new Query.ShowStatus()))
-                .problems().stream()
-                        .filter(problem ->
-                                problem.kind().equals(ProblemKind.NO_SPARE_CAPACITY.id()))
-                        .toList();
+        return cluster.problemsOf(ProblemKind.NO_SPARE_CAPACITY.id());
     }
 
     private static boolean repairsTheLossOf(ThinCluster cluster, String server) {
-        cluster.kill(Integer.parseInt(server.replaceAll("\\D", "")));
+        cluster.expire(Integer.parseInt(server.replaceAll("\\D", "")));
         cluster.run(1);
         cluster.step(Duration.ofMinutes(11).toNanos());
         cluster.run(60);
-        return ((Answer.Status) cluster.catalog.ask(new Query.ShowStatus()))
-                .problems().stream().noneMatch(problem -> problem.kind().equals(Problem.DEGRADED));
+        return cluster.status().problems().stream()
+                .noneMatch(problem -> problem.kind().equals(Problem.DEGRADED));
     }
 
     @Test

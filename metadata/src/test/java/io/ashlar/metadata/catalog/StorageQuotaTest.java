@@ -3,9 +3,9 @@ package io.ashlar.metadata.catalog;
 import static io.ashlar.metadata.catalog.ApiCluster.as;
 import static io.ashlar.metadata.catalog.ApiCluster.cloneOf;
 import static io.ashlar.metadata.catalog.ApiCluster.newVolume;
-import static io.ashlar.metadata.catalog.ApiCluster.planSnapshot;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.planSnapshot;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -72,7 +72,7 @@ class StorageQuotaTest {
     private Query.ReportSizes sizes(int n) {
         List<MirrorSpace> spaces = new ArrayList<>();
         for (LocationRow at : cluster.tables.locations().rows()) {
-            VolumeId volume = cluster.tables.extents().get(at.extent()).orElseThrow().volume();
+            VolumeId volume = cluster.row(at.extent()).volume();
             List<SnapshotId> ids =
                     Views.snapshots(cluster.tables, volume).stream().map(SnapshotRow::id).toList();
             if (at.server().equals(server(n))) {
@@ -90,8 +90,7 @@ class StorageQuotaTest {
     }
 
     private void assertOverQuota(String cause, Command command) {
-        String message = cluster.refused(ErrorCode.OVER_QUOTA, command);
-        assertTrue(message.contains(cause), message);
+        cluster.refused(ErrorCode.OVER_QUOTA, cause, command);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.exportRows;
+import static io.ashlar.metadata.catalog.Cluster.importRows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,19 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 /** Tables can be rebuilt from the list of their rows, but only from a complete list. */
 class TableCopyTest {
 
-    private static List<TableRow> copied(TablesView tables) {
-        List<TableRow> rows = new ArrayList<>();
-        TableCopy.read(tables, rows::add);
-        return rows;
-    }
-
-    private static MemoryTables made(List<TableRow> rows) {
-        MemoryTables tables = new MemoryTables();
-        rows.forEach(row -> TableCopy.put(tables, row));
-        TableCopy.complete(tables);
-        return tables;
-    }
-
     private static <K, V> Map<K, V> rows(TableView<K, V> table) {
         Map<K, V> rows = new LinkedHashMap<>();
         table.scan(rows::put);
@@ -56,9 +45,9 @@ class TableCopyTest {
         Drawn.run(tables, seed, 2500);
         assertTrue(tables.extents().rows().size() > 5, "too little to say anything");
 
-        MemoryTables made = made(copied(tables));
+        MemoryTables made = importRows(exportRows(tables));
 
-        assertEquals(copied(tables), copied(made));
+        assertEquals(exportRows(tables), exportRows(made));
         assertEquals(rows(tables.names()), rows(made.names()));
         assertEquals(rows(tables.placed()), rows(made.placed()));
         assertEquals(rows(tables.held()), rows(made.held()));
@@ -73,7 +62,7 @@ class TableCopyTest {
     void aMissingReferencedRowIsDetected() {
         MemoryTables tables = new MemoryTables();
         Drawn.run(tables, 65, 2500);
-        List<TableRow> all = copied(tables);
+        List<TableRow> all = exportRows(tables);
         int missed = 0;
         for (TableRow row : all) {
             boolean needed =
@@ -84,7 +73,7 @@ class TableCopyTest {
             if (needed) {
                 List<TableRow> rest = new ArrayList<>(all);
                 rest.remove(row);
-                StorageException e = assertThrows(StorageException.class, () -> made(rest));
+                StorageException e = assertThrows(StorageException.class, () -> importRows(rest));
                 assertEquals(ErrorCode.INVALID, e.code(), row.toString());
                 missed++;
             }
@@ -96,12 +85,12 @@ class TableCopyTest {
     void aRowThatComesTwiceIsRefused() {
         MemoryTables tables = new MemoryTables();
         Drawn.run(tables, 66, 2500);
-        List<TableRow> all = copied(tables);
+        List<TableRow> all = exportRows(tables);
         for (TableRow row : List.copyOf(all)) {
             if (!(row instanceof TableRow.Cluster)) {
                 List<TableRow> more = new ArrayList<>(all);
                 more.add(row);
-                assertThrows(StorageException.class, () -> made(more), row.toString());
+                assertThrows(StorageException.class, () -> importRows(more), row.toString());
             }
         }
     }

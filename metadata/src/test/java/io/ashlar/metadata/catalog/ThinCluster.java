@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
-import static io.ashlar.metadata.catalog.Cluster.server;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,8 +31,6 @@ import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.metadata.table.Tables;
-import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -54,7 +51,7 @@ import java.util.stream.Collectors;
  * <p>Server n has the devices 10n, 10n + 1 and so on. A healthy mirror may retire only if enough
  * other servers have a copy.
  */
-final class ThinCluster {
+final class ThinCluster extends CatalogFixture {
 
     static final long MIB = 1 << 20;
     static final long EXTENT = 1L << 30;
@@ -66,10 +63,7 @@ final class ThinCluster {
      */
     private static final int DROP_STEPS = 5;
 
-    private long now;
-    final Catalog catalog =
-            new Catalog(Cluster.ID, Duration.ofSeconds(2), () -> 1 + now / 1_000_000);
-    final TablesView tables = catalog.tables();
+    private long nowNanos;
     private Repairs repairs = new Repairs();
     private Balancer balancer = new Balancer();
 
@@ -96,6 +90,10 @@ final class ThinCluster {
     int peerLevel = Event.LEVEL;
     private int sampleSize = Integer.MAX_VALUE;
 
+    ThinCluster() {
+        now = 1;
+    }
+
     /** Adds a server with devices of these sizes in MiB. */
     void add(int n, String zone, long... mebibytes) {
         add(n, zone, Optional.empty(), mebibytes);
@@ -111,8 +109,7 @@ final class ThinCluster {
         Command.RegisterServer usual = Cluster.register(n, 1, zone, Cluster.GIB);
         assertInstanceOf(Answer.Registered.class, catalog.submit(Cluster.offering(usual, devices)));
         for (Command.OfferedDevice offered : devices) {
-            ((Tables) tables)
-                    .devices()
+            tables.devices()
                     .put(
                             offered.id(),
                             tables.devices()
@@ -127,19 +124,8 @@ final class ThinCluster {
     /** Creates a volume whose extents hold the supplied numbers of MiB. */
     VolumeRow create(String name, int extents, VolumePolicy policy, LongSupplier mebibytes) {
         VolumeView view =
-                Cluster.view(
-                        catalog.submit(
-                                new Command.CreateVolume(
-                                        new UUID(0xC, name.hashCode()),
-                                        name,
-                                        extents * EXTENT,
-                                        EXTENT,
-                                        policy)));
-        ServerId holder =
-                tables.locations()
-                        .get(view.extents().getFirst().mirrors().getFirst())
-                        .orElseThrow()
-                        .server();
+                view(catalog.submit(createVolume(name, extents * EXTENT, EXTENT, policy)));
+        ServerId holder = location(view.extents().getFirst().mirrors().getFirst()).server();
         assertInstanceOf(
                 Answer.LeaseGranted.class,
                 catalog.submit(
@@ -157,12 +143,8 @@ final class ThinCluster {
         row(extent).inSync().forEach(mirror -> mirrorsOn(deviceOf(mirror)).put(mirror, bytes));
     }
 
-    ExtentRow row(ExtentId extent) {
-        return tables.extents().get(extent).orElseThrow();
-    }
-
     DeviceId deviceOf(MirrorId mirror) {
-        return tables.locations().get(mirror).orElseThrow().device();
+        return location(mirror).device();
     }
 
     Set<DeviceId> devicesOf(ExtentId extent) {
@@ -194,18 +176,6 @@ final class ThinCluster {
         return fills.getMax() - fills.getMin();
     }
 
-    void done(Command command) {
-        assertEquals(new Answer.Done(), catalog.submit(command), command.toString());
-    }
-
-    void kill(int n) {
-        done(new Command.ExpireServer(server(n), 1));
-    }
-
-    void revive(int n) {
-        done(new Command.ReturnServer(server(n), 1));
-    }
-
     void changeLeader() {
         repairs = new Repairs();
         balancer = new Balancer();
@@ -223,12 +193,7 @@ final class ThinCluster {
     }
 
     private GroupState group() {
-        return new GroupState(
-                List.of("peer"),
-                "peer",
-                0,
-                Duration.ZERO,
-                new Observed(reports, Set.of(), Map.of("peer", peerLevel)));
+        return Cluster.group(reports, Map.of("peer", peerLevel));
     }
 
     Answer.Balance balance(boolean plan) {
@@ -261,12 +226,13 @@ final class ThinCluster {
     }
 
     void step(long nanos) {
-        now += nanos;
+        nowNanos += nanos;
+        now = 1 + nowNanos / 1_000_000;
         List<ExtentId> unsettled = new ArrayList<>();
         tables.unsettled().scan((id, _) -> unsettled.add(id));
         unsettled.forEach(this::coordinate);
-        repairs.due(tables, group().observed(), now).forEach(this::done);
-        for (Command move : balancer.due(tables, group(), now)) {
+        repairs.due(tables, group().observed(), nowNanos).forEach(this::done);
+        for (Command move : balancer.due(tables, group(), nowNanos)) {
             done(move);
             started.add((Command.MoveMirrors) move);
         }
@@ -283,16 +249,15 @@ final class ThinCluster {
     /** Makes at most one change to an in-sync set, by the rules of a coordinator. */
     private void coordinate(ExtentId extent) {
         ExtentRow row = row(extent);
-        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        VolumeRow volume = row(row.volume());
         if (!copying || row.inSync().stream().noneMatch(this::online)) {
             return;
         }
-        long epoch = volume.lease().epoch();
         boolean enough = row.staying() >= volume.policy().mirrors();
         for (MirrorId mirror : row.mirrors()) {
             boolean retired = enough && row.retiring().contains(mirror);
             if (row.inSync().contains(mirror) && (retired || !online(mirror))) {
-                change(new Command.RemoveMember(extent, epoch, row.setVersion(), mirror));
+                removeMember(mirror);
                 assertTrue(
                         !online(mirror)
                                 || Availability.copies(tables, row(extent).inSync().stream())
@@ -304,7 +269,7 @@ final class ThinCluster {
                     && !retired
                     && online(mirror)
                     && copy(mirror, data.getOrDefault(extent, 0L))) {
-                change(new Command.AddMember(extent, epoch, row.setVersion(), mirror));
+                addMember(mirror);
                 return;
             }
         }
@@ -327,14 +292,6 @@ final class ThinCluster {
 
     private boolean online(MirrorId mirror) {
         return Availability.isOnline(tables, mirror);
-    }
-
-    void change(Command.MemberChange change) {
-        assertTrue(
-                ((Answer.MembersChanged) catalog.submit(new Command.ChangeMembers(List.of(change))))
-                        .results()
-                        .getFirst()
-                        .applied());
     }
 
     private void report() {

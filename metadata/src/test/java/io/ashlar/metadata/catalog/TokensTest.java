@@ -11,14 +11,15 @@ import static io.ashlar.metadata.catalog.ApiCluster.job;
 import static io.ashlar.metadata.catalog.ApiCluster.keyed;
 import static io.ashlar.metadata.catalog.ApiCluster.newToken;
 import static io.ashlar.metadata.catalog.ApiCluster.newVolume;
-import static io.ashlar.metadata.catalog.ApiCluster.planSnapshot;
 import static io.ashlar.metadata.catalog.ApiCluster.schedule;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
+import static io.ashlar.metadata.catalog.Cluster.enterMaintenance;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.planSnapshot;
 import static io.ashlar.metadata.catalog.Cluster.server;
-import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -66,13 +67,9 @@ class TokensTest {
     private List<Command> commandsOn(String name) {
         VolumeId id = cluster.make(name);
         SnapshotId snapshot = cluster.snapshot(id);
-        VolumeId clone = view(cluster.accepted(cloneOf(name, name + "c"))).volume().id();
-        long schedule =
-                ((Answer.Schedules) cluster.accepted(schedule(name + "c")))
-                        .schedules()
-                        .getFirst()
-                        .id();
-        long job = ((Answer.Jobs) cluster.accepted(job(name + "c"))).jobs().getFirst().id();
+        VolumeId clone = cluster.volumeAfter(cloneOf(name, name + "c")).id();
+        long schedule = cluster.addSchedule(name + "c");
+        long job = cluster.addJob(name + "c");
         cluster.accepted(new Command.RegisterRunner(7, "runner"));
         cluster.accepted(new Command.StartJob(job, 0, 7, cluster.now));
         return List.of(
@@ -165,8 +162,7 @@ class TokensTest {
         commandsOn("a-db").forEach(command -> cluster.refused(DENIED, as(viewer, command)));
         for (Command command :
                 List.of(
-                        new Command.EnterMaintenance(
-                                server(1), Duration.ofHours(1), MaintenanceWindow.Check.NONE),
+                        enterMaintenance(1, MaintenanceWindow.Check.NONE),
                         new Command.ExitMaintenance(server(1)),
                         new Command.SetDeviceClass(
                                 server(1),
@@ -290,8 +286,7 @@ class TokensTest {
         List<Long> reads = new ArrayList<>();
         for (int i = 100; i < 300; i++) {
             Command create = keyed(limited, i, createVolume("q-" + i, 512, 3));
-            Applier.apply(
-                    counted.view(), ((Plan.Proposed) Planner.plan(counted.view(), create)).event());
+            Applier.apply(counted.view(), eventOf(Planner.plan(counted.view(), create)));
             reads.add(counted.rows());
         }
         assertEquals(reads.get(1), reads.getLast());

@@ -1,16 +1,16 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.advertiseNvme;
+import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.catalog.periodic.DeletedVolumeExpiry;
@@ -21,13 +21,9 @@ import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Quota;
-import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RewriteProgress;
-import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ScheduleSettings;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumeRow;
@@ -39,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -166,9 +161,7 @@ class UndeleteTest {
     @Test
     void aDerivedScheduleStillBelongsToItsSelector() {
         c.accepted(new Command.SetLabels("db", GOLD, Set.of()));
-        c.accepted(
-                new Command.SetSelector(
-                        GOLD, ScheduleSettings.ofSnapshots(new Recurrence(new Period(60), 0), 1)));
+        c.accepted(snapshotSelector(GOLD, new Period(60)));
         c.accepted(new Command.ApplySelectors());
         long id = c.tables.schedules().rows().getFirst().id();
         c.accepted(DELETE);
@@ -190,9 +183,7 @@ class UndeleteTest {
     @Test
     void aForcedDeletionEndsTheEpochAndAllPublications() {
         c.snapshot(db);
-        c.accepted(
-                new Command.AdvertiseNvme(
-                        Cluster.holder(1, 1), Optional.of(new HostPort("127.0.0.1", 4420))));
+        c.accepted(advertiseNvme(1, "127.0.0.1"));
         for (String export : List.of("db", "db@s")) {
             c.accepted(
                     new Command.PublishVolume(
@@ -277,9 +268,7 @@ class UndeleteTest {
         Event planned = c.plan(undelete);
         c.make("db");
         assertFalse(c.applies(planned));
-        assertTrue(
-                c.refused(ErrorCode.ALREADY_EXISTS, undelete)
-                        .contains("'ashlar volume undelete db~1 --as NEW'"));
+        c.refused(ErrorCode.ALREADY_EXISTS, "'ashlar volume undelete db~1 --as NEW'", undelete);
         c.refused(ErrorCode.INVALID, new Command.UndeleteVolume(db, "no name"));
         c.accepted(new Command.UndeleteVolume(db, "old"));
         c.accepted(new Command.UndeleteVolume(db, "old")); // after a lost reply
@@ -317,7 +306,7 @@ class UndeleteTest {
     @Test
     void aDeletedCloneKeepsItsPurgedParent() {
         c.snapshot(db);
-        VolumeRow clone = Cluster.view(c.accepted(ApiCluster.cloneOf("db", "clone"))).volume();
+        VolumeRow clone = c.volumeAfter(ApiCluster.cloneOf("db", "clone"));
         Command.DeleteVolume deleteClone = new Command.DeleteVolume("clone", false);
         c.accepted(deleteClone);
         c.accepted(DELETE);
@@ -331,19 +320,8 @@ class UndeleteTest {
 
     @Test
     void theNewVolumeOfAnUnfinishedRestoreIsNotKept() {
-        UUID id = new UUID(7, 7);
-        c.accepted(
-                new Command.StartRewrite(
-                        RewriteRow.of(
-                                db,
-                                id,
-                                RewriteAttempt.BACKUP,
-                                "until",
-                                RewriteProgress.Undo.DELETION,
-                                id,
-                                "a test"),
-                        0,
-                        false));
+        RewriteAttempt attempt = new RewriteAttempt(c.tables, db);
+        c.accepted(attempt.startRestore("until", RewriteProgress.Undo.DELETION));
         c.accepted(new Command.DeleteVolume("db", true));
         assertFalse(exists(db));
     }
@@ -376,7 +354,7 @@ class UndeleteTest {
         Command create =
                 ApiCluster.as(c.tables.tokens().rows().getFirst().id(), ApiCluster.newVolume("d2"));
         c.accepted(DELETE);
-        assertTrue(c.refused(ErrorCode.OVER_QUOTA, create).contains("purge deleted volumes"));
+        c.refused(ErrorCode.OVER_QUOTA, "purge deleted volumes", create);
         c.accepted(purge);
         c.accepted(create);
     }
@@ -404,10 +382,8 @@ class UndeleteTest {
         List<Event> planned = deletions.stream().map(c::plan).toList();
         c.accepted(new Command.ChangeSettings("db", Map.of("deleteProtection", "true")));
         planned.forEach(event -> assertFalse(c.applies(event)));
-        deletions.forEach(command ->
-                assertTrue(
-                        c.refused(ErrorCode.CONFLICT, command)
-                                .contains("'ashlar volume unprotect db'")));
+        deletions.forEach(
+                command -> c.refused(ErrorCode.CONFLICT, "'ashlar volume unprotect db'", command));
         theTablesAreConsistent();
         c.accepted(new Command.ChangeSettings("db", Map.of("deleteProtection", "false")));
         c.accepted(DELETE);
@@ -427,8 +403,7 @@ class UndeleteTest {
     @Test
     void thePeriodHasALimitAndNeedsUpgradedServers() {
         c.refused(ErrorCode.INVALID, period("366d"));
-        c.catalog.ask(
-                new Query.Heartbeat(Cluster.server(2), 1, ServerReport.NONE.withAbilities(8)));
+        c.reportLevel(2, 8);
         c.refused(ErrorCode.WRONG_VERSION, period("1d"));
     }
 }

@@ -1,5 +1,11 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.NEW_LEADER;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
+import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
+import static io.ashlar.metadata.catalog.Cluster.spaceReport;
+
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.api.Answer;
@@ -19,13 +25,11 @@ import io.ashlar.metadata.store.Store;
 import io.ashlar.metadata.table.TablesView;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -45,7 +49,7 @@ public final class UsageBench {
     private final ManySnapshots.Storage storage;
     private final Reachability reachability =
             new Reachability(Runtime.getRuntime().maxMemory() / 4);
-    private GroupState group = new GroupState(List.of(), "", 0, Duration.ZERO);
+    private GroupState group = NEW_LEADER;
 
     private UsageBench(ManySnapshots.Storage storage) {
         this.storage = storage;
@@ -131,42 +135,27 @@ public final class UsageBench {
 
     private SnapshotId snapshot(VolumeRow volume) {
         SnapshotId id =
-                ((Answer.Snapshots) submit(ApiCluster.planSnapshot(volume.name(), "s")))
+                ((Answer.Snapshots) submit(Cluster.planSnapshot(volume.name(), "s")))
                         .snapshots()
                         .getFirst()
                         .id();
-        submit(new Command.AcquireLease(volume.id(), Cluster.holder(1, 1), false));
-        submit(new Command.SnapshotTaken(volume.id(), id, 1, Cluster.cuts(volume, 1, 5)));
+        submit(acquireLease(volume.id(), 1));
+        submit(snapshotTaken(volume, id, 1, 5));
         return id;
     }
 
     private void fillDevice(int server) {
-        ServerReport full =
-                new ServerReport(
-                                "1",
-                                List.of(),
-                                List.of(
-                                        new ServerReport.DeviceSpace(
-                                                Cluster.device(server), 1L << 50, 0)))
-                        .withAbilities(ServerReport.ABILITIES);
+        ServerReport full = spaceReport(server, 1L << 50, 0);
         reachability.heard(new Query.Heartbeat(Cluster.server(server), 1, full));
         observe();
     }
 
     private void observe() {
-        group =
-                new GroupState(
-                        List.of(),
-                        "",
-                        0,
-                        Duration.ZERO,
-                        new Observed(storage.read(reachability::reports), Set.of(), Map.of()));
+        group = Cluster.leader(storage.read(reachability::reports), 0);
     }
 
     private Answer submit(Command command) {
-        Event event =
-                ((Plan.Proposed) storage.read(tables -> Planner.plan(tables, group, command)))
-                        .event();
+        Event event = eventOf(storage.read(tables -> Planner.plan(tables, group, command)));
         return ((Outcome.Applied) storage.apply(tables -> Applier.apply(tables, event))).answer();
     }
 

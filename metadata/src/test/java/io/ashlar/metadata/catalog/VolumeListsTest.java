@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,24 +26,24 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests lists of volumes that span several pages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class VolumeListsTest {
+class VolumeListsTest extends CatalogFixture {
 
     private static final List<VolumeState> STATES = List.of(VolumeState.values());
     private static final int VOLUMES = 2 * VolumePages.PAGE + 5;
 
-    private final Catalog catalog = catalog(3);
-    private final VolumePages pages = new VolumePages(query -> (Answer.Volumes) catalog.ask(query));
+    private final VolumePages pages = new VolumePages(this::list);
     private List<String> names = List.of();
 
     @BeforeAll
     void make() {
+        registerServers(3);
         for (int i = 0; i < VOLUMES; i++) {
             String name = (i % 3 == 0 ? "db-" : "web-") + i;
             // Volumes with two mirrors stay healthy while their two servers are up.
             catalog.submit(createVolume(name, 1 << 20, i % 10 == 0 ? 3 : 2));
         }
-        catalog.submit(new Command.ExpireServer(server(3), 1));
-        names = names((Answer.Volumes) catalog.ask(new Query.ListVolumes()));
+        expire(3);
+        names = names(list(new Query.ListVolumes()));
         assertEquals(VOLUMES, names.size());
     }
 
@@ -64,7 +63,7 @@ class VolumeListsTest {
     @Test
     void eachSelectionIsWhatFiltersTheWholeList() {
         Random random = new Random(7);
-        Answer.Volumes all = (Answer.Volumes) catalog.ask(new Query.ListVolumes(true));
+        Answer.Volumes all = list(new Query.ListVolumes(true));
         for (int round = 0; round < 40; round++) {
             VolumeSelection wanted =
                     new VolumeSelection(
@@ -105,7 +104,7 @@ class VolumeListsTest {
     void aSmallPageIsFullEvenIfVolumesAreFilteredOut() {
         VolumeSelection wanted = new VolumeSelection("", Optional.of(VolumeState.DEGRADED), "", 20);
 
-        Answer.Volumes page = (Answer.Volumes) catalog.ask(new Query.ListVolumes(true, wanted));
+        Answer.Volumes page = list(new Query.ListVolumes(true, wanted));
 
         assertEquals(20, page.volumes().size());
         assertEquals(page.volumes().getLast().name(), page.next());
@@ -113,9 +112,7 @@ class VolumeListsTest {
 
     @Test
     void aGroupThatKnowsNoSelectionsIsUnderstood() {
-        VolumePages old =
-                new VolumePages(query ->
-                        (Answer.Volumes) catalog.ask(new Query.ListVolumes(query.health())));
+        VolumePages old = new VolumePages(query -> list(new Query.ListVolumes(query.health())));
         assertEquals(names, names(old.all(false)));
         VolumeSelection wanted = new VolumeSelection("db-", Optional.empty(), "", 3);
         assertEquals(names(pages.all(true, wanted)), names(old.all(true, wanted)));

@@ -1,10 +1,14 @@
 package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.newVolume;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.register;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.KnownIds;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -21,28 +24,26 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class VolumeTest {
+class VolumeTest extends CatalogFixture {
 
-    private final Catalog catalog = catalog(3);
-
-    private static Answer.Rejected rejected(Answer answer) {
-        return assertInstanceOf(Answer.Rejected.class, answer);
+    @BeforeEach
+    void begin() {
+        registerServers(3);
     }
 
     @Test
     void placesEveryMirrorOfAnExtentOnItsOwnServerInSync() {
-        VolumeView view = view(catalog.submit(createVolume("db", 40 * GIB, 3)));
+        VolumeView view = addVolume("db", 40 * GIB, 3);
 
         assertEquals(3, view.extents().size(), "16 + 16 + 8 GiB");
         for (ExtentRow extent : view.extents()) {
@@ -64,57 +65,49 @@ class VolumeTest {
     void makesOneVolumeOfARequestSentTwice() {
         Answer first = catalog.submit(createVolume("db", GIB, 2));
         assertEquals(first, catalog.submit(createVolume("db", GIB, 2)));
-        assertEquals(1, ((Answer.Volumes) catalog.ask(new Query.ListVolumes())).volumes().size());
+        assertEquals(1, list(new Query.ListVolumes()).volumes().size());
     }
 
     @Test
     void doesNotMakeAVolumeAgainForADelayedRequestAfterItsEnd() {
         catalog.submit(createVolume("db", GIB, 2));
         catalog.submit(new Command.DeleteVolume("db", false));
-        assertEquals(
-                ErrorCode.CONFLICT, rejected(catalog.submit(createVolume("db", GIB, 2))).code());
+        refused(ErrorCode.CONFLICT, createVolume("db", GIB, 2));
     }
 
     @Test
     void refusesATakenName() {
         catalog.submit(createVolume("db", GIB, 2));
-        Command other =
-                new Command.CreateVolume(new UUID(1, 2), "db", GIB, 0, new VolumePolicy(1, 1));
-        Answer.Rejected answer = rejected(catalog.submit(other));
-        assertEquals(ErrorCode.ALREADY_EXISTS, answer.code());
-        assertTrue(answer.message().contains("'db'"), answer.message());
+        Command other = newVolume("db", GIB, new VolumePolicy(1, 1));
+        refused(ErrorCode.ALREADY_EXISTS, "'db'", other);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {0, -512, 511, 513, 65L << 40, Long.MAX_VALUE / 512 * 512})
     void refusesASizeThatIsNotOfSectorsOrAbsurd(long size) {
-        assertEquals(
-                ErrorCode.INVALID, rejected(catalog.submit(createVolume("v", size, 1))).code());
+        refused(ErrorCode.INVALID, createVolume("v", size, 1));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "-a", ".hidden", "a/b", "a b", "a\nb", "ünn"})
     void refusesANameThatCouldNotBeTypedOrPrinted(String name) {
-        assertEquals(
-                ErrorCode.INVALID, rejected(catalog.submit(createVolume(name, GIB, 1))).code());
+        refused(ErrorCode.INVALID, createVolume(name, GIB, 1));
     }
 
     @ParameterizedTest
     @CsvSource({"1", "1048577", "-1048576", "17180917760", "2199023255552"})
     void refusesAnExtentSizeOutOfBounds(long extentBytes) {
-        Command c =
-                new Command.CreateVolume(
-                        new UUID(1, 1), "v", GIB, extentBytes, new VolumePolicy(1, 1));
-        assertEquals(ErrorCode.INVALID, rejected(catalog.submit(c)).code());
+        Command c = createVolume("v", GIB, extentBytes, new VolumePolicy(1, 1));
+        refused(ErrorCode.INVALID, c);
     }
 
     @Test
     void refusesMoreMirrorsThanServersAndNamesThem() {
-        catalog.submit(new Command.ExpireServer(server(2), 1));
-        Answer.Rejected answer = rejected(catalog.submit(createVolume("db", GIB, 3)));
-        assertEquals(ErrorCode.UNPLACEABLE, answer.code());
-        assertTrue(answer.message().contains("(server-1, server-3)"), answer.message());
-        assertTrue(answer.message().contains("server-2"), answer.message());
+        expire(2);
+        assertContains(
+                refused(ErrorCode.UNPLACEABLE, createVolume("db", GIB, 3)),
+                "(server-1, server-3)",
+                "server-2");
     }
 
     @Test
@@ -140,7 +133,7 @@ class VolumeTest {
 
     @Test
     void spreadsTheExtentsOfAVolume() {
-        VolumeView view = view(catalog.submit(createVolume("db", 16 * GIB * 30, 1)));
+        VolumeView view = addVolume("db", 16 * GIB * 30, 1);
         for (int n = 1; n <= 3; n++) {
             String server = server(n).name();
             assertEquals(
@@ -157,8 +150,7 @@ class VolumeTest {
         Catalog small = catalog(0);
         small.submit(register(1, 1, "a", GIB));
         assertInstanceOf(Answer.Volume.class, small.submit(createVolume("a", 8 * GIB, 1)));
-        assertEquals(
-                ErrorCode.NO_SPACE, rejected(small.submit(createVolume("b", 8 * GIB, 1))).code());
+        assertEquals(ErrorCode.NO_SPACE, refusal(small.submit(createVolume("b", 8 * GIB, 1))));
         small.submit(new Command.DeleteVolume("a", false));
         assertInstanceOf(Answer.Volume.class, small.submit(createVolume("b", 8 * GIB, 1)));
     }
@@ -175,15 +167,14 @@ class VolumeTest {
         assertEquals(List.of(), other.tables().locations().rows());
         assertEquals(List.of(Usage.NONE, Usage.NONE, Usage.NONE), other.tables().usage().rows());
         assertEquals(
-                ErrorCode.NOT_FOUND,
-                rejected(other.submit(new Command.DeleteVolume("db", false))).code());
+                ErrorCode.NOT_FOUND, refusal(other.submit(new Command.DeleteVolume("db", false))));
     }
 
     @Test
     void neverGivesOutAnIdTwice() {
-        VolumeView first = view(catalog.submit(createVolume("a", GIB, 3)));
+        VolumeView first = addVolume("a", GIB, 3);
         catalog.submit(new Command.DeleteVolume("a", false));
-        VolumeView second = view(catalog.submit(createVolume("b", GIB, 3)));
+        VolumeView second = addVolume("b", GIB, 3);
         assertTrue(second.volume().id().compareTo(first.volume().id()) > 0);
         assertTrue(
                 second.extents().getFirst().mirrors().getFirst().value()
@@ -192,17 +183,15 @@ class VolumeTest {
 
     @Test
     void deletesAnAttachedVolumeOnlyByForce() {
-        VolumeView view = view(catalog.submit(createVolume("db", GIB, 1)));
-        catalog.submit(new Command.AcquireLease(view.volume().id(), holder(1, 1), false));
-        Answer.Rejected answer = rejected(catalog.submit(new Command.DeleteVolume("db", false)));
-        assertEquals(ErrorCode.IN_USE, answer.code());
-        assertTrue(answer.message().contains("127.0.0.1:10801"), answer.message());
-        assertInstanceOf(Answer.Done.class, catalog.submit(new Command.DeleteVolume("db", true)));
+        VolumeView view = addVolume("db", GIB, 1);
+        catalog.submit(acquireLease(view.volume().id(), 1));
+        refused(ErrorCode.IN_USE, "127.0.0.1:10801", new Command.DeleteVolume("db", false));
+        done(new Command.DeleteVolume("db", true));
     }
 
     @Test
     void tellsWhichMirrorsAreOnAServer() {
-        VolumeView view = view(catalog.submit(createVolume("db", GIB, 3)));
+        VolumeView view = addVolume("db", GIB, 3);
         Answer answer = catalog.ask(new Query.ListMirrors(server(2)));
         assertEquals(
                 new Answer.MirrorsOn(
@@ -240,7 +229,7 @@ class VolumeTest {
 
     @Test
     void growsTheLastExtentAndPlacesThoseBehindIt() {
-        VolumeView before = view(catalog.submit(createVolume("db", 10 * GIB, 2)));
+        VolumeView before = addVolume("db", 10 * GIB, 2);
         VolumeView after = view(catalog.submit(grow(before, 40 * GIB)));
 
         assertEquals(40 * GIB, after.volume().sizeBytes());
@@ -272,12 +261,12 @@ class VolumeTest {
 
     @Test
     void growingToWhatItHasIsDoneAndShrinkingIsRefused() {
-        VolumeView volume = view(catalog.submit(createVolume("db", GIB, 2)));
+        VolumeView volume = addVolume("db", GIB, 2);
         assertEquals(volume, view(catalog.submit(grow(volume, GIB))));
-        assertEquals(ErrorCode.INVALID, rejected(catalog.submit(grow(volume, GIB - 512))).code());
-        assertEquals(ErrorCode.INVALID, rejected(catalog.submit(grow(volume, GIB + 1))).code());
+        refused(ErrorCode.INVALID, grow(volume, GIB - 512));
+        refused(ErrorCode.INVALID, grow(volume, GIB + 1));
         catalog.submit(new Command.DeleteVolume("db", false));
-        assertEquals(ErrorCode.NOT_FOUND, rejected(catalog.submit(grow(volume, 2 * GIB))).code());
+        refused(ErrorCode.NOT_FOUND, grow(volume, 2 * GIB));
     }
 
     @Test
@@ -285,26 +274,21 @@ class VolumeTest {
         Catalog small = new Catalog(Cluster.ID);
         small.submit(register(1, 1, "a", GIB));
         VolumeView volume = view(small.submit(createVolume("db", 9 * GIB, 1)));
-        assertEquals(ErrorCode.NO_SPACE, rejected(small.submit(grow(volume, 12 * GIB))).code());
+        assertEquals(ErrorCode.NO_SPACE, refusal(small.submit(grow(volume, 12 * GIB))));
         assertEquals(10 * GIB, view(small.submit(grow(volume, 10 * GIB))).volume().sizeBytes());
     }
 
     @Test
     void aCoordinatorIsToldOnceThatItsVolumeHasGrown() {
-        VolumeView volume = view(catalog.submit(createVolume("db", GIB, 2)));
-        catalog.submit(new Command.AcquireLease(volume.volume().id(), holder(1, 1), false));
-        assertEquals(List.of(), outgrown());
+        VolumeView volume = addVolume("db", GIB, 2);
+        catalog.submit(acquireLease(volume.volume().id(), 1));
+        assertEquals(List.of(), replanned(1));
         catalog.submit(grow(volume, 2 * GIB));
-        assertEquals(List.of(volume.volume().id()), outgrown());
+        assertEquals(List.of(volume.volume().id()), replanned(1));
 
-        catalog.submit(new Command.ReleaseLease(volume.volume().id(), holder(1, 1), 1));
-        assertEquals(List.of(), outgrown());
-        catalog.submit(new Command.AcquireLease(volume.volume().id(), holder(1, 1), false));
-        assertEquals(List.of(), outgrown());
-    }
-
-    private List<VolumeId> outgrown() {
-        Answer answer = catalog.ask(new Query.ListReplanned(server(1)));
-        return ((Answer.Volumes) answer).volumes().stream().map(VolumeRow::id).toList();
+        catalog.submit(releaseLease(volume.volume().id(), 1, 1));
+        assertEquals(List.of(), replanned(1));
+        catalog.submit(acquireLease(volume.volume().id(), 1));
+        assertEquals(List.of(), replanned(1));
     }
 }

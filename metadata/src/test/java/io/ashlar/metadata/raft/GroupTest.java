@@ -1,9 +1,12 @@
 package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.assertRefused;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.holder;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.register;
+import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -59,10 +62,6 @@ class GroupTest {
         group.close();
     }
 
-    private static Answer.Rejected rejected(Answer answer) {
-        return assertInstanceOf(Answer.Rejected.class, answer);
-    }
-
     @Test
     void createsShowsAndDeletesAVolume() {
         VolumeView made = view(client.submit(createVolume("shown", GIB, 3)));
@@ -70,8 +69,7 @@ class GroupTest {
         assertEquals(made, view(client.submit(createVolume("shown", GIB, 3))), "a repetition");
         assertInstanceOf(
                 Answer.Done.class, client.submit(new Command.DeleteVolume("shown", false)));
-        assertEquals(
-                ErrorCode.NOT_FOUND, rejected(client.ask(new Query.ShowVolume("shown"))).code());
+        assertEquals(ErrorCode.NOT_FOUND, refusal(client.ask(new Query.ShowVolume("shown"))));
     }
 
     @Test
@@ -97,22 +95,21 @@ class GroupTest {
 
     @Test
     void refusesWithTheCatalogsReason() {
-        Answer.Rejected answer = rejected(client.submit(createVolume("big", GIB, 4)));
-        assertEquals(ErrorCode.UNPLACEABLE, answer.code());
-        assertTrue(answer.message().contains("'big' needs 4 servers"), answer.message());
+        Answer answer = client.submit(createVolume("big", GIB, 4));
+        assertRefused(ErrorCode.UNPLACEABLE, "'big' needs 4 servers", answer);
     }
 
     @Test
     void grantsALeaseToOneHolder() {
         VolumeId id = view(client.submit(createVolume("leased", GIB, 3))).volume().id();
-        Command first = new Command.AcquireLease(id, holder(1, 1), false);
+        Command first = acquireLease(id, 1);
         Answer.LeaseGranted grant = (Answer.LeaseGranted) client.submit(first);
         assertEquals(1, grant.epoch());
         assertEquals(grant, client.submit(first), "a retry gets the same grant");
 
-        Command second = new Command.AcquireLease(id, holder(2, 1), false);
-        assertEquals(ErrorCode.HELD, rejected(client.submit(second)).code());
-        client.submit(new Command.ReleaseLease(id, holder(1, 1), 1));
+        Command second = acquireLease(id, 2);
+        assertEquals(ErrorCode.HELD, refusal(client.submit(second)));
+        client.submit(releaseLease(id, 1, 1));
         assertEquals(2, ((Answer.LeaseGranted) client.submit(second)).epoch());
     }
 
@@ -143,7 +140,7 @@ class GroupTest {
         TestGroup.await(() -> client.submit(expire) instanceof Answer.Done);
         Command remove = new Command.RemoveServer(server(n));
         TestGroup.await(() -> client.submit(remove) instanceof Answer.Done);
-        assertEquals(ErrorCode.NOT_FOUND, rejected(client.submit(remove)).code());
+        assertEquals(ErrorCode.NOT_FOUND, refusal(client.submit(remove)));
     }
 
     private long applied() {
@@ -156,7 +153,7 @@ class GroupTest {
         List<Future<Answer>> answers = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 12; i++) {
-                Command acquire = new Command.AcquireLease(id, holder(1 + i % 3, 1), false);
+                Command acquire = acquireLease(id, 1 + i % 3);
                 answers.add(threads.submit(() -> client.submit(acquire)));
             }
         }
@@ -166,7 +163,7 @@ class GroupTest {
                 assertEquals(1, grant.epoch());
                 grants.add(grant.view());
             } else {
-                assertEquals(ErrorCode.HELD, rejected(answer.get()).code());
+                assertEquals(ErrorCode.HELD, refusal(answer.get()));
             }
         }
         assertEquals(1, grants.size());

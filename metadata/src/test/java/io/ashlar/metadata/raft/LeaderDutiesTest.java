@@ -1,36 +1,19 @@
 package io.ashlar.metadata.raft;
 
+import static io.ashlar.metadata.catalog.Cluster.liveServer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The leader sees the same fact on many polls, but logs it only once. */
 class LeaderDutiesTest {
-
-    private static ServerRow process(long nonce) {
-        HostPort address = new HostPort("127.0.0.1", 1);
-        return new ServerRow(
-                new ServerId("server-2"),
-                new UUID(1, 1),
-                "zone",
-                address,
-                address,
-                ServerState.ALIVE,
-                nonce,
-                false);
-    }
 
     @Test
     void logsTheExitOfAProcessOnce() {
@@ -47,9 +30,9 @@ class LeaderDutiesTest {
                             throw new AssertionError(reason);
                         })) {
             for (int poll = 0; poll < 5; poll++) {
-                duties.ended(process(7), poll);
+                duties.ended(liveServer(2, 7, "zone"), poll);
             }
-            duties.ended(process(8), 9);
+            duties.ended(liveServer(2, 8, "zone"), 9);
         } finally {
             logger.detachAppender(lines);
             logger.setLevel(before);

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,11 +47,9 @@ class ManyCallersTest {
                     () -> client.submit(Cluster.register(1, 1)) instanceof Answer.Registered);
             // Refused until all peers have reported their feature levels.
             Command limited =
-                    new Command.CreateVolume(
-                            new UUID(1, 1),
+                    createVolume(
                             "limited",
                             512,
-                            0,
                             new VolumePolicy(1, 1, new VolumeLimits(500, 0, Duration.ZERO)));
             TestGroup.await(() -> client.submit(limited) instanceof Answer.Volume);
             TestGroup.await(() ->

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.ClientInvocationId;
@@ -77,9 +77,7 @@ class RepeatedCallTest {
                 Command register = register(n, 1);
                 TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
             }
-            Command create =
-                    new Command.CreateVolume(
-                            new UUID(1, 1), "large", 32 * EXTENT, EXTENT, new VolumePolicy(3, 1));
+            Command create = createVolume("large", 32 * EXTENT, EXTENT, new VolumePolicy(3, 1));
             RaftServer leader = group.peer(group.leader()).server();
             RaftClientRequest call = call(leader, ClientId.randomId(), create);
 

@@ -1,17 +1,15 @@
 package io.ashlar.metadata.raft.leader;
 
+import static io.ashlar.metadata.catalog.Cluster.liveServer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a server's process counts as exited before its session times out. */
@@ -28,22 +26,9 @@ class ProcessProbeTest {
                     },
                     Runnable::run);
 
-    private static ServerRow process(long nonce) {
-        HostPort address = new HostPort("127.0.0.1", 1);
-        return new ServerRow(
-                new ServerId("server-1"),
-                new UUID(1, 1),
-                "zone",
-                address,
-                address,
-                ServerState.ALIVE,
-                nonce,
-                false);
-    }
-
     private void quiet(long nonce) {
-        probe.probeNew(List.of(process(nonce)));
-        probe.probeQuiet(List.of(process(nonce)), ended::add);
+        probe.probeNew(List.of(liveServer(1, nonce, "zone")));
+        probe.probeQuiet(List.of(liveServer(1, nonce, "zone")), ended::add);
     }
 
     @Test
@@ -52,7 +37,7 @@ class ProcessProbeTest {
         assertEquals(List.of(), ended);
         meeting = ProcessProbe.Result.REFUSED;
         quiet(1);
-        assertEquals(List.of(process(1)), ended);
+        assertEquals(List.of(liveServer(1, 1, "zone")), ended);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.raft.machine;
 
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -22,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class PlannedEntryTest {
@@ -84,27 +85,19 @@ class PlannedEntryTest {
     @Test
     void aLargeVolumeEndsTheEntry() {
         Command large =
-                new Command.CreateVolume(
-                        new UUID(1, 1),
+                createVolume(
                         "large",
                         (long) PlannedEntry.MAX_EXTENTS << 20,
                         1 << 20,
                         new VolumePolicy(3, 1));
         assertEquals(2, plan(Event.LEVEL, create("a"), large, create("b")).plans().size());
-        Command acquire =
-                new Command.AcquireLease(
-                        Cluster.view(catalog.submit(large)).volume().id(),
-                        Cluster.holder(1, 1),
-                        false);
+        Command acquire = acquireLease(Cluster.view(catalog.submit(large)).volume().id(), 1);
         applied(plan(Event.LEVEL, create("c"), create("d")));
         assertEquals(1, plan(Event.LEVEL, acquire, create("b")).plans().size());
     }
 
     private Command acquire(String name) {
-        return new Command.AcquireLease(
-                Cluster.view(catalog.submit(create(name))).volume().id(),
-                Cluster.holder(1, 1),
-                false);
+        return acquireLease(Cluster.view(catalog.submit(create(name))).volume().id(), 1);
     }
 
     @Test
