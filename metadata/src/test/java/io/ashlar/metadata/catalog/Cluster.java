@@ -3,11 +3,13 @@ package io.ashlar.metadata.catalog;
 import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.function.Executable;
 
 /** Builds the commands and state of a small test cluster, with ids derived from small numbers. */
 public final class Cluster {
@@ -148,6 +151,13 @@ public final class Cluster {
         Answer.Rejected refusal = assertInstanceOf(Answer.Rejected.class, answer);
         assertEquals(code, refusal.code(), refusal::message);
         assertContains(refusal.message(), reason);
+    }
+
+    /** Returns the message of the exception that a call must throw. */
+    public static String assertFails(ErrorCode code, Executable call) {
+        StorageException e = assertThrows(StorageException.class, call);
+        assertEquals(code, e.code(), e.getMessage());
+        return String.valueOf(e.getMessage());
     }
 
     public static void assertContains(String text, String... parts) {

@@ -4,6 +4,7 @@ import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.NEW_LEADER;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.answerOf;
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.exportRows;
@@ -15,12 +16,10 @@ import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.Nqn;
 import io.ashlar.common.id.PublicationNqn;
@@ -515,8 +514,6 @@ class NvmeTest extends CatalogFixture {
                 row instanceof TableRow.Server(ServerRow server)
                         ? new TableRow.Server(server.withNvme(port))
                         : row);
-        assertEquals(
-                ErrorCode.INVALID,
-                assertThrows(StorageException.class, () -> importRows(rows)).code());
+        assertFails(ErrorCode.INVALID, () -> importRows(rows));
     }
 }

@@ -1,13 +1,12 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -129,9 +128,7 @@ class VolumeListsTest extends CatalogFixture {
         Iterator<String> cursors = List.of("a", "b", "a").iterator();
         VolumePages pages =
                 new VolumePages(_ -> new Answer.Volumes(List.of(), List.of(), cursors.next()));
-        assertEquals(
-                ErrorCode.CORRUPT,
-                assertThrows(StorageException.class, () -> pages.all(false)).code());
+        assertFails(ErrorCode.CORRUPT, () -> pages.all(false));
     }
 
     @Test

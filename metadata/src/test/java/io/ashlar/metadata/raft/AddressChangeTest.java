@@ -1,6 +1,6 @@
 package io.ashlar.metadata.raft;
 
-import static io.ashlar.metadata.catalog.Cluster.register;
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,21 +36,15 @@ class AddressChangeTest {
         return new TestGroup(directory, c -> c.withSessionTerm(Duration.ofHours(1)));
     }
 
-    private static void addServer(TestGroup group, int n) {
-        try (RaftMetadataClient client = group.client()) {
-            TestGroup.await(() -> client.submit(register(n, 1)) instanceof Answer.Registered);
-        }
-    }
-
     @BeforeAll
     static void runAndStop(@TempDir Path directory) {
         stopped = directory;
         try (TestGroup group = groupIn(directory).startAll()) {
             old = group.config("m1").peers();
-            addServer(group, 1);
+            group.addServer(1);
             List.of("m1", "m2", "m3").forEach(group::awaitMember);
             group.stop("m3");
-            addServer(group, 2);
+            group.addServer(2);
         }
     }
 
@@ -89,14 +81,13 @@ class AddressChangeTest {
             group.start("m2");
             group.start("m3");
             group.leader();
-            addServer(group, 3);
+            group.addServer(3);
             group.start("m1");
             group.stop("m2");
 
             group.leader();
             try (RaftMetadataClient client = group.client()) {
-                Answer.Servers found = (Answer.Servers) client.ask(new Query.ListServers());
-                assertEquals(3, found.servers().size());
+                assertEquals(3, TestGroup.serverCount(client));
             }
         }
     }
@@ -137,12 +128,7 @@ class AddressChangeTest {
         Path peer = copyOf("m1", directory.resolve("m1"));
         List<PeerAddress> two = PeerAddress.parseList("m1@127.0.0.1:1,m2@127.0.0.1:2");
 
-        StorageException e =
-                assertThrows(
-                        StorageException.class,
-                        () -> AddressChange.apply(peer, two, Optional.empty()));
-
-        assertEquals(ErrorCode.INVALID, e.code());
+        assertFails(ErrorCode.INVALID, () -> AddressChange.apply(peer, two, Optional.empty()));
         assertEquals(content(stopped.resolve("m1")), content(peer));
     }
 }

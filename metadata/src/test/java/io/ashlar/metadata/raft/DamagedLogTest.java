@@ -1,16 +1,11 @@
 package io.ashlar.metadata.raft;
 
-import static io.ashlar.metadata.catalog.Cluster.register;
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.storage.Disk;
 import io.ashlar.metadata.raft.storage.LogFiles;
 import java.io.IOException;
@@ -20,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,28 +34,17 @@ class DamagedLogTest {
     @BeforeEach
     void writeALog(@TempDir Path home) throws IOException {
         directory = home;
-        int port = TestGroup.freePorts(1).getFirst();
         // No session expires, so the log holds little more than the registrations.
-        config =
-                PeerConfig.of("m1", "m1@127.0.0.1:" + port, directory)
-                        .withSessionTerm(Duration.ofMinutes(1));
+        config = TestGroup.singlePeer(directory).withSessionTerm(Duration.ofMinutes(1));
         try (MetadataPeer _ = MetadataPeer.start(config);
                 RaftMetadataClient client = client()) {
-            for (int n = 1; n <= SERVERS; n++) {
-                Command register = register(n, 1);
-                TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
-            }
+            TestGroup.registerServers(client, SERVERS);
         }
         // A killed process takes no final snapshot.
         Files.createFile(directory.resolve("running"));
         snapshots = PeerDirectory.log(directory).resolve("checkpoints");
         Files.move(snapshots, directory.resolve("made"));
-        try (Stream<Path> files = Files.list(PeerDirectory.log(directory).resolve("current"))) {
-            open =
-                    files.filter(file -> file.getFileName().toString().contains("inprogress"))
-                            .findFirst()
-                            .orElseThrow();
-        }
+        open = TestGroup.openSegment(directory);
     }
 
     private RaftMetadataClient client() {
@@ -72,7 +55,7 @@ class DamagedLogTest {
         try (MetadataPeer _ =
                         MetadataPeer.start(config, (reason, cause) -> fail(reason, cause), disk);
                 RaftMetadataClient client = client()) {
-            return ((Answer.Servers) client.ask(new Query.ListServers())).servers().size();
+            return TestGroup.serverCount(client);
         }
     }
 
@@ -86,10 +69,7 @@ class DamagedLogTest {
     void isRefusedIfAPossiblyAcknowledgedEntryIsCorrupt() throws IOException {
         flipABitInTheMiddle();
         byte[] found = Files.readAllBytes(open);
-        StorageException e =
-                assertThrows(StorageException.class, () -> MetadataPeer.start(config).close());
-        assertEquals(ErrorCode.CORRUPT, e.code());
-        String message = String.valueOf(e.getMessage());
+        String message = assertFails(ErrorCode.CORRUPT, () -> MetadataPeer.start(config).close());
         assertTrue(message.contains(open.toString()), message);
         assertTrue(message.contains("start this one with an empty directory"), message);
         assertTrue(Arrays.equals(found, Files.readAllBytes(open)), "nothing is lost by trying");

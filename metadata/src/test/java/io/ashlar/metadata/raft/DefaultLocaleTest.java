@@ -2,7 +2,6 @@ package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,7 +12,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -34,10 +32,8 @@ class DefaultLocaleTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        group = new TestGroup(directory, c -> c.withSessionTerm(Duration.ofMinutes(1))).startAll();
-        try (RaftMetadataClient client = group.client()) {
-            TestGroup.await(() -> client.submit(register(1, 1)) instanceof Answer.Registered);
-        }
+        group = TestGroup.withLongSessions(directory).startAll();
+        group.addServer(1);
     }
 
     @AfterEach

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
@@ -8,16 +9,12 @@ import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
@@ -37,18 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a group whose peers stop and restart. */
 @Tag("long")
 class FailoverTest {
-
-    private static void registerServers(RaftMetadataClient client) {
-        for (int n = 1; n <= 3; n++) {
-            Command register = register(n, 1);
-            TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
-        }
-    }
-
-    private static List<String> names(RaftMetadataClient client) {
-        return ((Answer.Volumes) client.ask(new Query.ListVolumes()))
-                .volumes().stream().map(VolumeRow::name).toList();
-    }
 
     /** Returns the numbers that a pattern captures in the names of a peer's files. */
     private static List<Long> numbers(PeerConfig config, String directory, String pattern) {
@@ -76,12 +61,9 @@ class FailoverTest {
 
     @Test
     void survivesItsLeaderAndARestartOfAllFromSnapshotAndLog(@TempDir Path directory) {
-        try (TestGroup group =
-                        new TestGroup(
-                                directory,
-                                c -> c.withSessionTerm(Duration.ofMinutes(1)).withLog(10, 5));
+        try (TestGroup group = TestGroup.withLongSessions(directory, c -> c.withLog(10, 5));
                 RaftMetadataClient client = group.startAll().client()) {
-            registerServers(client);
+            TestGroup.registerServers(client, 3);
             make(client, 10, 20);
             VolumeView before = view(client.ask(new Query.ShowVolume("v19")));
 
@@ -97,19 +79,16 @@ class FailoverTest {
             group.stopAll();
             group.startAll();
             assertEquals(before, view(client.ask(new Query.ShowVolume("v19"))));
-            assertEquals(11, names(client).size());
+            assertEquals(11, TestGroup.volumeNames(client).size());
             view(client.submit(createVolume("v41", GIB, 3)));
         }
     }
 
     @Test
     void aPeerThatWasAwayTooLongReceivesASnapshot(@TempDir Path directory) {
-        try (TestGroup group =
-                        new TestGroup(
-                                directory,
-                                c -> c.withSessionTerm(Duration.ofMinutes(1)).withLog(10, 0));
+        try (TestGroup group = TestGroup.withLongSessions(directory, c -> c.withLog(10, 0));
                 RaftMetadataClient client = group.startAll().client()) {
-            registerServers(client);
+            TestGroup.registerServers(client, 3);
             String away = group.follower();
             group.stop(away);
             long last = newestSnapshot(group.config(away));
@@ -130,7 +109,7 @@ class FailoverTest {
                             .findFirst()
                             .orElseThrow();
             group.stop(other);
-            assertEquals(30, names(client).size());
+            assertEquals(30, TestGroup.volumeNames(client).size());
             view(client.submit(createVolume("after", GIB, 3)));
         }
     }
@@ -146,7 +125,7 @@ class FailoverTest {
         try (TestGroup group =
                         new TestGroup(directory, c -> c.withSessionTerm(Duration.ofSeconds(2)));
                 RaftMetadataClient client = group.startAll().client()) {
-            registerServers(client);
+            TestGroup.registerServers(client, 3);
             try (HeartbeatLoop heart = new HeartbeatLoop(client, 1);
                     HeartbeatLoop _ = new HeartbeatLoop(client, 2)) {
                 TestGroup.await(() -> state(client, 3) == ServerState.EXPIRED);
@@ -177,12 +156,9 @@ class FailoverTest {
     /** An earlier call with a long deadline outlasts the short ones, and finally succeeds. */
     @Test
     void withoutAMajorityACallEndsAtItsLimit(@TempDir Path directory) {
-        try (TestGroup group =
-                        new TestGroup(directory, c -> c.withSessionTerm(Duration.ofMinutes(1)));
-                RaftMetadataClient client =
-                        new RaftMetadataClient(group.addresses(), Duration.ofSeconds(2));
-                RaftMetadataClient waiting =
-                        new RaftMetadataClient(group.addresses(), Duration.ofMinutes(2))) {
+        try (TestGroup group = TestGroup.withLongSessions(directory);
+                RaftMetadataClient client = group.client(Duration.ofSeconds(2));
+                RaftMetadataClient waiting = group.client(Duration.ofMinutes(2))) {
             group.start("m1");
             CompletableFuture<Answer> earlier =
                     CompletableFuture.supplyAsync(
@@ -191,8 +167,7 @@ class FailoverTest {
                     List.<Runnable>of(
                             () -> client.ask(new Query.ListVolumes()),
                             () -> client.submit(register(1, 1)))) {
-                StorageException e = assertThrows(StorageException.class, call::run);
-                assertEquals(ErrorCode.UNAVAILABLE, e.code());
+                assertFails(ErrorCode.UNAVAILABLE, call::run);
                 assertFalse(earlier.isDone());
             }
             group.start("m2");

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,12 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.NewBeginning;
 import io.ashlar.metadata.model.TableRow;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +40,9 @@ class FirstPeerTest {
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        group = new TestGroup(directory, c -> c.withSessionTerm(Duration.ofMinutes(1)));
+        group = TestGroup.withLongSessions(directory);
         client = group.startAll().client();
-        for (int n = 1; n <= 3; n++) {
-            Command register = register(n, 1);
-            TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
-        }
+        TestGroup.registerServers(client, 3);
     }
 
     @AfterEach
@@ -119,11 +114,9 @@ class FirstPeerTest {
         group.leader();
         List<TableRow> rows = List.of();
         group.stopAll();
-        StorageException e =
-                assertThrows(
-                        StorageException.class,
-                        () -> FirstPeer.make(group.config("m1"), NOW, rows::forEach));
-        assertEquals(ErrorCode.ALREADY_EXISTS, e.code());
+        assertFails(
+                ErrorCode.ALREADY_EXISTS,
+                () -> FirstPeer.make(group.config("m1"), NOW, rows::forEach));
     }
 
     @Test

@@ -5,7 +5,6 @@ import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.assertRefused;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.refusal;
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
@@ -24,7 +23,6 @@ import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -48,12 +46,9 @@ class GroupTest {
     @BeforeAll
     void start(@TempDir Path directory) {
         // These tests send no heartbeats.
-        group = new TestGroup(directory, c -> c.withSessionTerm(Duration.ofMinutes(1))).startAll();
+        group = TestGroup.withLongSessions(directory).startAll();
         client = group.client();
-        for (int n = 1; n <= 3; n++) {
-            Command register = register(n, 1);
-            TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
-        }
+        TestGroup.registerServers(client, 3);
     }
 
     @AfterAll
@@ -135,7 +130,7 @@ class GroupTest {
 
     /** The removal is refused until all peers have reported their feature levels. */
     private void removeAServer(int n) {
-        TestGroup.await(() -> client.submit(register(n, 1)) instanceof Answer.Registered);
+        TestGroup.registerServer(client, n);
         Command expire = new Command.ExpireServer(server(n), 1);
         TestGroup.await(() -> client.submit(expire) instanceof Answer.Done);
         Command remove = new Command.RemoveServer(server(n));

@@ -110,6 +110,11 @@ class HaltTest {
         }
     }
 
+    private CatalogStateMachine machine(Path directory) {
+        return new CatalogStateMachine(
+                directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
+    }
+
     private static TransactionContext entry(CatalogStateMachine machine, byte[] event) {
         return TransactionContext.newBuilder()
                 .setServerRole(RaftPeerRole.FOLLOWER)
@@ -128,9 +133,7 @@ class HaltTest {
     @ParameterizedTest
     @ValueSource(strings = {"ffffff", "", "ba3e00"})
     void anEntryThatIsNoEventOfThisVersionHalts(String hex, @TempDir Path directory) {
-        CatalogStateMachine machine =
-                new CatalogStateMachine(
-                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
+        CatalogStateMachine machine = machine(directory);
         TransactionContext transaction = entry(machine, HexFormat.of().parseHex(hex));
         assertThrows(StorageException.class, () -> machine.applyTransaction(transaction));
         assertEquals(1, halts.size());
@@ -139,9 +142,7 @@ class HaltTest {
 
     @Test
     void aLogThatCannotBeWrittenHalts(@TempDir Path directory) {
-        CatalogStateMachine machine =
-                new CatalogStateMachine(
-                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
+        CatalogStateMachine machine = machine(directory);
         machine.event().notifyLogFailed(new IOException("No space left on device"), null);
         assertEquals(List.of("the log cannot be written"), List.copyOf(halts));
     }
@@ -149,9 +150,7 @@ class HaltTest {
     @Test
     void anEntryThatArrivesWhileASnapshotIsPublishedDoesNot(@TempDir Path directory)
             throws IOException {
-        CatalogStateMachine machine =
-                new CatalogStateMachine(
-                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
+        CatalogStateMachine machine = machine(directory);
         Files.createDirectories(machine.getStateMachineStorage().getTmpDir().toPath());
         machine.tables().rebuild(Optional.empty());
         machine.getLifeCycle().startAndTransition(() -> {});
@@ -164,9 +163,7 @@ class HaltTest {
 
     @Test
     void aSnapshotThatCannotBeMadeReturnsNoIndex(@TempDir Path directory) {
-        CatalogStateMachine machine =
-                new CatalogStateMachine(
-                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
+        CatalogStateMachine machine = machine(directory);
         assertThrows(IOException.class, machine::takeSnapshot);
     }
 
@@ -185,9 +182,7 @@ class HaltTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aCorruptTableFileHalts(boolean read, @TempDir Path directory) throws Exception {
-        CatalogStateMachine machine =
-                new CatalogStateMachine(
-                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
+        CatalogStateMachine machine = machine(directory);
         CheckpointStorage checkpoints = (CheckpointStorage) machine.getStateMachineStorage();
         checkpoints.open(directory);
         machine.tables().rebuild(Optional.empty());
@@ -209,10 +204,7 @@ class HaltTest {
 
     @Test
     void aServerThatRatisClosedByItselfIsNoticed(@TempDir Path directory) throws Exception {
-        int port = TestGroup.freePorts(1).getFirst();
-        PeerConfig config =
-                PeerConfig.of("m1", "m1@127.0.0.1:" + port, directory)
-                        .withSessionTerm(Duration.ofMillis(400));
+        PeerConfig config = TestGroup.singlePeer(directory).withSessionTerm(Duration.ofMillis(400));
         try (MetadataPeer peer = MetadataPeer.start(config, halt)) {
             TestGroup.await(peer::leads);
             assertEquals(0, halts.size());
@@ -227,10 +219,7 @@ class HaltTest {
      */
     @Test
     void anErrorDoesNotEndTheDutiesOfAPeer(@TempDir Path directory) throws Exception {
-        int port = TestGroup.freePorts(1).getFirst();
-        PeerConfig config =
-                PeerConfig.of("m1", "m1@127.0.0.1:" + port, directory)
-                        .withSessionTerm(Duration.ofMillis(400));
+        PeerConfig config = TestGroup.singlePeer(directory).withSessionTerm(Duration.ofMillis(400));
         Halt failing =
                 (reason, _) -> {
                     halts.add(reason);

@@ -1,18 +1,14 @@
 package io.ashlar.metadata.raft;
 
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.raft.storage.CheckpointStorage;
 import io.ashlar.metadata.raft.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -36,18 +32,12 @@ class InstalledSnapshotTest {
     @Test
     void isOnStableStorageBeforeItIsPublished(@TempDir Path directory) throws IOException {
         Set<Path> synced = ConcurrentHashMap.newKeySet();
-        try (TestGroup group =
-                        new TestGroup(
-                                directory,
-                                c -> c.withSessionTerm(Duration.ofMinutes(1)).withLog(10, 0));
+        try (TestGroup group = TestGroup.withLongSessions(directory, c -> c.withLog(10, 0));
                 RaftMetadataClient client = group.startAll().client()) {
             String lost = group.follower();
             group.stop(lost);
             group.erase(lost);
-            for (int n = 1; n <= 20; n++) {
-                Command register = register(n, 1);
-                TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
-            }
+            TestGroup.registerServers(client, 20);
             group.startOn(path -> {
                 Disk.REAL.sync(path);
                 synced.add(path);

@@ -73,14 +73,7 @@ class InterruptedSnapshotTest {
     @Test
     void leavesNothingOnceTheNextArrives(@TempDir Path directory) throws IOException {
         HostPort self = addresses.getFirst();
-        try (RaftServer peer =
-                RaftServer.newBuilder()
-                        .setServerId(Group.peerId(self))
-                        .setProperties(
-                                RatisSettings.peer(PeerConfig.of("m1", "m1@" + self, directory)))
-                        .setStateMachine(new Receiver())
-                        .setGroup(Group.of(addresses))
-                        .build()) {
+        try (RaftServer peer = TestGroup.ratisServer(self, addresses, directory, new Receiver())) {
             peer.start();
             RaftServer seen = DurableAppends.of(peer);
             for (int transfer = 1; transfer <= 3; transfer++) {

@@ -1,10 +1,8 @@
 package io.ashlar.metadata.raft;
 
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -81,7 +79,7 @@ class LostAcknowledgementTest {
     void aCommittedEntryIsNotResentWithEveryHeartbeat(@TempDir Path directory) {
         try (TestGroup group = new TestGroup(directory, c -> c).startAll();
                 RaftMetadataClient client = group.client()) {
-            TestGroup.await(() -> client.submit(register(1, 1)) instanceof Answer.Registered);
+            TestGroup.registerServer(client, 1);
             long last = group.division(group.leader()).getRaftLog().getLastCommittedIndex();
             Division follower = group.division(group.follower());
             AtomicInteger heartbeats = new AtomicInteger();
@@ -102,7 +100,7 @@ class LostAcknowledgementTest {
                                 && appends.incrementAndGet() == 1;
                     });
 
-            TestGroup.await(() -> client.submit(register(2, 1)) instanceof Answer.Registered);
+            TestGroup.registerServer(client, 2);
             TestGroup.await(() -> follower.getRaftLog().getLastCommittedIndex() > last);
             int before = appends.get();
             heartbeats.set(0);

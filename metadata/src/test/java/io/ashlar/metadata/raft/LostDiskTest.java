@@ -1,20 +1,16 @@
 package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.VolumeRow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,14 +32,9 @@ class LostDiskTest {
     @BeforeEach
     void start(@TempDir Path directory) {
         // Frequent snapshots and no kept entries, so a returning peer receives a snapshot.
-        group =
-                new TestGroup(
-                        directory, c -> c.withSessionTerm(Duration.ofMinutes(1)).withLog(10, 0));
+        group = TestGroup.withLongSessions(directory, c -> c.withLog(10, 0));
         client = group.startAll().client();
-        for (int n = 1; n <= 3; n++) {
-            Command register = register(n, 1);
-            TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
-        }
+        TestGroup.registerServers(client, 3);
         make("first");
     }
 
@@ -58,8 +49,7 @@ class LostDiskTest {
     }
 
     private static List<String> names(RaftMetadataClient from) {
-        return ((Answer.Volumes) from.ask(new Query.ListVolumes()))
-                .volumes().stream().map(VolumeRow::name).sorted().toList();
+        return TestGroup.volumeNames(from).stream().sorted().toList();
     }
 
     private List<String> peers() {
@@ -67,10 +57,8 @@ class LostDiskTest {
     }
 
     private void assertNobodyServes() {
-        try (RaftMetadataClient hasty =
-                new RaftMetadataClient(group.addresses(), Duration.ofSeconds(5))) {
-            StorageException e = assertThrows(StorageException.class, () -> names(hasty));
-            assertEquals(ErrorCode.UNAVAILABLE, e.code());
+        try (RaftMetadataClient hasty = group.client(Duration.ofSeconds(5))) {
+            assertFails(ErrorCode.UNAVAILABLE, () -> names(hasty));
         }
     }
 

@@ -34,17 +34,11 @@ class ManyCallersTest {
     void shareEntriesAndTheirEventsCountTowardsASnapshot(@TempDir Path directory)
             throws IOException {
         try (TestGroup group =
-                        new TestGroup(
-                                directory,
-                                c ->
-                                        c.withSessionTerm(Duration.ofMinutes(1))
-                                                .withLog(VOLUMES / 2, VOLUMES));
-                RaftMetadataClient client =
-                        new RaftMetadataClient(
-                                group.startAll().addresses(), Duration.ofMinutes(1));
+                        TestGroup.withLongSessions(
+                                directory, c -> c.withLog(VOLUMES / 2, VOLUMES));
+                RaftMetadataClient client = group.startAll().client(Duration.ofMinutes(1));
                 ExecutorService callers = Executors.newFixedThreadPool(CALLERS)) {
-            TestGroup.await(
-                    () -> client.submit(Cluster.register(1, 1)) instanceof Answer.Registered);
+            TestGroup.registerServer(client, 1);
             // Refused until all peers have reported their feature levels.
             Command limited =
                     createVolume(

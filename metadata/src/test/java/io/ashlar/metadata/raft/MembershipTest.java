@@ -1,13 +1,12 @@
 package io.ashlar.metadata.raft;
 
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import java.nio.file.Path;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Planned changes of a group of real peers. */
@@ -49,12 +47,6 @@ class MembershipTest {
         return group.config(id).self().address();
     }
 
-    private static String refused(ErrorCode code, Executable change) {
-        StorageException e = assertThrows(StorageException.class, change);
-        assertEquals(code, e.code(), e.getMessage());
-        return String.valueOf(e.getMessage());
-    }
-
     @Test
     void transfersLeadershipToTheNamedPeer() {
         String first = group.leader();
@@ -69,11 +61,11 @@ class MembershipTest {
         assertEquals(next, group.leader());
 
         assertEquals(Duration.ZERO, membership.transfer(address(next).toString()).pause());
-        String unknown = refused(ErrorCode.NOT_FOUND, () -> membership.transfer("m9"));
+        String unknown = assertFails(ErrorCode.NOT_FOUND, () -> membership.transfer("m9"));
         assertTrue(unknown.contains("'m9'") && unknown.contains("m1@"), unknown);
 
         group.stop(first);
-        String gone = refused(ErrorCode.UNAVAILABLE, () -> membership.transfer(first));
+        String gone = assertFails(ErrorCode.UNAVAILABLE, () -> membership.transfer(first));
         assertTrue(gone.contains(address(first).toString()), gone);
     }
 
@@ -83,7 +75,8 @@ class MembershipTest {
         group.stop(lost);
         String leader = group.leader();
         String needed = group.follower();
-        String why = refused(ErrorCode.CONFLICT, () -> membership.remove(address(needed), false));
+        String why =
+                assertFails(ErrorCode.CONFLICT, () -> membership.remove(address(needed), false));
         assertTrue(why.contains(address(lost).toString()), why);
         assertEquals(leader, group.leader());
 
@@ -110,7 +103,7 @@ class MembershipTest {
     void explainsWhyAPeerCannotJoin() {
         PeerAddress fourth =
                 new PeerAddress("m4", new HostPort("127.0.0.1", TestGroup.freePorts(1).getFirst()));
-        String absent = refused(ErrorCode.UNAVAILABLE, () -> membership.add(fourth));
+        String absent = assertFails(ErrorCode.UNAVAILABLE, () -> membership.add(fourth));
         assertTrue(
                 absent.contains(
                         "ashlar metadata --id m4 --peers %s,m1@%s"
@@ -118,14 +111,14 @@ class MembershipTest {
                 absent);
 
         PeerAddress twin = new PeerAddress("m1", fourth.address());
-        String taken = refused(ErrorCode.INVALID, () -> membership.add(twin));
+        String taken = assertFails(ErrorCode.INVALID, () -> membership.add(twin));
         assertTrue(taken.contains("an id other than"), taken);
 
         // It was started as the only peer, so it has formed its own group.
         PeerConfig alone = PeerConfig.of("m4", fourth.toString(), directory.resolve("alone"));
         try (MetadataPeer peer = MetadataPeer.start(alone, (why, cause) -> fail(why, cause))) {
             TestGroup.await(peer::leads);
-            String foreign = refused(ErrorCode.UNAVAILABLE, () -> membership.add(fourth));
+            String foreign = assertFails(ErrorCode.UNAVAILABLE, () -> membership.add(fourth));
             assertTrue(foreign.contains("another group"), foreign);
         }
     }

@@ -1,13 +1,12 @@
 package io.ashlar.metadata.raft;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,10 +23,7 @@ class RefusalTest {
     private static final String PEERS = "m1@127.0.0.1:7101,m2@127.0.0.1:7102,m3@127.0.0.1:7103";
 
     private static String refused(ErrorCode code, PeerConfig config) {
-        StorageException e =
-                assertThrows(StorageException.class, () -> PeerDirectory.open(config).close());
-        assertEquals(code, e.code(), e.getMessage());
-        String message = String.valueOf(e.getMessage());
+        String message = assertFails(code, () -> PeerDirectory.open(config).close());
         assertFalse(message.contains("\n"), message);
         return message;
     }
@@ -37,10 +33,9 @@ class RefusalTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             HostPort address = new HostPort("127.0.0.1", taken.getLocalPort());
             PeerConfig config = PeerConfig.of("m1", "m1@" + address, directory);
-            StorageException e =
-                    assertThrows(StorageException.class, () -> MetadataPeer.start(config).close());
-            assertEquals(ErrorCode.IN_USE, e.code());
-            assertTrue(String.valueOf(e.getMessage()).contains(address.toString()), e.toString());
+            String message =
+                    assertFails(ErrorCode.IN_USE, () -> MetadataPeer.start(config).close());
+            assertTrue(message.contains(address.toString()), message);
         }
     }
 

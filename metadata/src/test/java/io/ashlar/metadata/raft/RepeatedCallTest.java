@@ -1,7 +1,6 @@
 package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +18,6 @@ import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.ClientInvocationId;
@@ -70,13 +68,9 @@ class RepeatedCallTest {
 
     @Test
     void hasOneEffectAndNoPeerKeepsItsLongAnswer(@TempDir Path directory) throws IOException {
-        try (TestGroup group =
-                        new TestGroup(directory, c -> c.withSessionTerm(Duration.ofMinutes(1)));
+        try (TestGroup group = TestGroup.withLongSessions(directory);
                 RaftMetadataClient client = group.startAll().client()) {
-            for (int n = 1; n <= 3; n++) {
-                Command register = register(n, 1);
-                TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
-            }
+            TestGroup.registerServers(client, 3);
             Command create = createVolume("large", 32 * EXTENT, EXTENT, new VolumePolicy(3, 1));
             RaftServer leader = group.peer(group.leader()).server();
             RaftClientRequest call = call(leader, ClientId.randomId(), create);

@@ -92,14 +92,7 @@ class ResentEntriesTest {
 
     private RaftServer peer(Path directory) throws IOException {
         HostPort self = addresses.getFirst();
-        RaftServer peer =
-                RaftServer.newBuilder()
-                        .setServerId(Group.peerId(self))
-                        .setProperties(
-                                RatisSettings.peer(PeerConfig.of("m1", "m1@" + self, directory)))
-                        .setStateMachine(new Slow())
-                        .setGroup(Group.of(addresses))
-                        .build();
+        RaftServer peer = TestGroup.ratisServer(self, addresses, directory, new Slow());
         peer.start();
         return peer;
     }

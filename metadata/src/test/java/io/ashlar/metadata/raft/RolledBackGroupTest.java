@@ -1,10 +1,12 @@
 package io.ashlar.metadata.raft;
 
+import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static io.ashlar.metadata.catalog.Cluster.register;
+import static io.ashlar.metadata.raft.TestGroup.serverCount;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
@@ -68,12 +70,7 @@ class RolledBackGroupTest {
     }
 
     private void start() {
-        MetadataPeer started =
-                MetadataPeer.start(
-                        config,
-                        (reason, cause) -> {
-                            throw new AssertionError(reason, cause);
-                        });
+        MetadataPeer started = MetadataPeer.start(config, (why, cause) -> fail(why, cause));
         peer = Optional.of(started);
         TestGroup.await(started::leads);
     }
@@ -100,33 +97,27 @@ class RolledBackGroupTest {
         return RaftMetadataClient.ofServer(address, Optional.empty(), root.resolve("server"));
     }
 
-    private static int servers(RaftMetadataClient client) {
-        return ((Answer.Servers) client.ask(new Query.ListServers())).servers().size();
-    }
-
     private static void assertRefused(Executable call) {
-        StorageException e = assertThrows(StorageException.class, call);
-        assertEquals(ErrorCode.UNAVAILABLE, e.code());
-        String message = String.valueOf(e.getMessage());
+        String message = assertFails(ErrorCode.UNAVAILABLE, call);
         assertTrue(message.contains("rolled back") && message.contains("rebuild"), message);
     }
 
     @Test
     void aRunningServerRefusesItUntilTheNewerDirectoryIsBack() throws IOException {
         try (RaftMetadataClient server = server()) {
-            assertEquals(2, servers(server));
+            assertEquals(2, serverCount(server));
             stop();
             TestGroup.copy(config.directory(), root.resolve("newer"));
 
             restore("image");
-            assertRefused(() -> servers(server));
+            assertRefused(() -> serverCount(server));
             assertRefused(() -> server.submit(register(3, 1)));
             try (RaftMetadataClient command = command()) {
-                assertEquals(1, servers(command), "the refused command had no effect");
+                assertEquals(1, serverCount(command), "the refused command had no effect");
             }
 
             restore("newer");
-            assertEquals(2, servers(server));
+            assertEquals(2, serverCount(server));
         }
     }
 
@@ -141,14 +132,14 @@ class RolledBackGroupTest {
             }
         }
         try (RaftMetadataClient server = server()) {
-            assertRefused(() -> servers(server));
+            assertRefused(() -> serverCount(server));
 
             stop();
             try (SurvivingPeer survivor = SurvivingPeer.open(config.directory())) {
                 survivor.goOnAlone();
             }
             start();
-            assertEquals(5, servers(server));
+            assertEquals(5, serverCount(server));
         }
     }
 
@@ -167,11 +158,11 @@ class RolledBackGroupTest {
         try (RaftMetadataClient server = server()) {
             assertInstanceOf(Answer.Registered.class, server.submit(register(3, 1)));
             restore("image");
-            assertRefused(() -> servers(server));
+            assertRefused(() -> serverCount(server));
 
             override(first.plusSeconds(60));
 
-            assertEquals(1, servers(server));
+            assertEquals(1, serverCount(server));
         }
     }
 
@@ -191,7 +182,7 @@ class RolledBackGroupTest {
         try (RaftMetadataClient server = server()) {
             assertInstanceOf(Answer.Registered.class, server.submit(register(3, 1)));
             restore("image");
-            assertRefused(() -> servers(server));
+            assertRefused(() -> serverCount(server));
         }
     }
 }

@@ -1,12 +1,9 @@
 package io.ashlar.metadata.raft;
 
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.protocol.Group;
 import io.ashlar.metadata.raft.storage.KnownCommits;
 import io.ashlar.metadata.raft.transport.RolledBackPeers;
@@ -38,7 +35,7 @@ class RolledBackPeerTest {
     @BeforeEach
     void start(@TempDir Path directory) {
         group = new TestGroup(directory, c -> c.withSessionTerm(Duration.ofHours(1))).startAll();
-        addServer(1);
+        group.addServer(1);
         awaitAllKnowAll();
     }
 
@@ -48,16 +45,10 @@ class RolledBackPeerTest {
         group.close();
     }
 
-    private void addServer(int n) {
-        try (RaftMetadataClient client = group.client()) {
-            TestGroup.await(() -> client.submit(register(n, 1)) instanceof Answer.Registered);
-        }
-    }
-
     private int servers() {
         group.leader();
         try (RaftMetadataClient client = group.client()) {
-            return ((Answer.Servers) client.ask(new Query.ListServers())).servers().size();
+            return TestGroup.serverCount(client);
         }
     }
 
@@ -86,10 +77,10 @@ class RolledBackPeerTest {
     @Test
     void doesNotElectAPeerThatLacksACommittedEntry() {
         takeImage("m1");
-        addServer(2);
+        group.addServer(2);
         awaitAllKnowAll();
         group.stop("m2");
-        addServer(3); // on m1 and m3 only
+        group.addServer(3); // on m1 and m3 only
         group.stopAll();
 
         group.restoreImage("m1");
@@ -120,7 +111,7 @@ class RolledBackPeerTest {
     void isBroughtUpToDateByAnIdleLeader() {
         String follower = group.follower();
         takeImage(follower);
-        addServer(2);
+        group.addServer(2);
         awaitAllKnowAll();
         long index = committed(follower);
 
@@ -142,7 +133,7 @@ class RolledBackPeerTest {
     void twoOfThreeElectThePeerThatHasEverything() {
         takeImage("m1");
         takeImage("m2");
-        addServer(2);
+        group.addServer(2);
         awaitAllKnowAll();
         group.stopAll();
 

@@ -80,14 +80,7 @@ class SlowDiskTest {
         for (HostPort self : addresses) {
             Machine machine = new Machine();
             Path own = directory.resolve("at-" + self.port());
-            RaftServer server =
-                    RaftServer.newBuilder()
-                            .setServerId(Group.peerId(self))
-                            .setProperties(
-                                    RatisSettings.peer(PeerConfig.of("m1", "m1@" + self, own)))
-                            .setStateMachine(machine)
-                            .setGroup(Group.of(addresses))
-                            .build();
+            RaftServer server = TestGroup.ratisServer(self, addresses, own, machine);
             peers.add(new Peer(server, machine));
             server.start();
         }

@@ -45,17 +45,13 @@ class SlowSnapshotTest {
 
     @Test
     void endsNoSession(@TempDir Path directory) throws Exception {
-        int port = TestGroup.freePorts(1).getFirst();
-        PeerConfig config =
-                PeerConfig.of("m1", "m1@127.0.0.1:" + port, directory)
-                        .withSessionTerm(TERM)
-                        .withLog(10, 0);
+        PeerConfig config = TestGroup.singlePeer(directory).withSessionTerm(TERM).withLog(10, 0);
         try (MetadataPeer peer =
                         MetadataPeer.start(config, (why, cause) -> fail(why, cause), this::sync);
                 RaftMetadataClient client = client(peer, Duration.ofSeconds(20));
                 RaftMetadataClient hasty = client(peer, TERM.multipliedBy(3))) {
             TestGroup.await(TestGroup.START, peer::leads);
-            TestGroup.await(() -> client.submit(register(1, 1)) instanceof Answer.Registered);
+            TestGroup.registerServer(client, 1);
             try (HeartbeatLoop heart = new HeartbeatLoop(client, 1)) {
                 TestGroup.await(() -> heart.beats() > 0);
                 for (int n = 2; begun.getCount() > 0; n++) {

@@ -1,8 +1,12 @@
 package io.ashlar.metadata.raft;
 
+import static io.ashlar.metadata.catalog.Cluster.register;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.protocol.Group;
 import io.ashlar.metadata.raft.storage.Disk;
 import java.io.IOException;
@@ -27,6 +31,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.StateMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +83,42 @@ public final class TestGroup implements AutoCloseable {
     /** Returns loopback addresses with {@link #freePorts}. */
     static List<HostPort> freeAddresses(int count) {
         return freePorts(count).stream().map(port -> new HostPort("127.0.0.1", port)).toList();
+    }
+
+    /** Returns a group whose sessions last a minute, for tests that send no heartbeats. */
+    static TestGroup withLongSessions(Path directory) {
+        return withLongSessions(directory, c -> c);
+    }
+
+    static TestGroup withLongSessions(Path directory, UnaryOperator<PeerConfig> settings) {
+        return new TestGroup(
+                directory, c -> settings.apply(c.withSessionTerm(Duration.ofMinutes(1))));
+    }
+
+    /** Configures a group of one, on a free port. */
+    static PeerConfig singlePeer(Path directory) {
+        return PeerConfig.of("m1", "m1@" + freeAddresses(1).getFirst(), directory);
+    }
+
+    /** Builds a Ratis server with a peer's settings, and another state machine. */
+    static RaftServer ratisServer(
+            HostPort self, List<HostPort> members, Path directory, StateMachine machine)
+            throws IOException {
+        return RaftServer.newBuilder()
+                .setServerId(Group.peerId(self))
+                .setProperties(RatisSettings.peer(PeerConfig.of("m1", "m1@" + self, directory)))
+                .setStateMachine(machine)
+                .setGroup(Group.of(members))
+                .build();
+    }
+
+    /** Returns the log file to which the peer with this directory appends. */
+    static Path openSegment(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(PeerDirectory.log(directory).resolve("current"))) {
+            return files.filter(file -> file.getFileName().toString().contains("inprogress"))
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     PeerConfig config(String id) {
@@ -178,7 +219,38 @@ public final class TestGroup implements AutoCloseable {
     }
 
     RaftMetadataClient client() {
-        return new RaftMetadataClient(addresses(), RaftMetadataClient.DEFAULT_LIMIT);
+        return client(RaftMetadataClient.DEFAULT_LIMIT);
+    }
+
+    RaftMetadataClient client(Duration timeout) {
+        return new RaftMetadataClient(addresses(), timeout);
+    }
+
+    /** Registers server n through a new client. */
+    void addServer(int n) {
+        try (RaftMetadataClient client = client()) {
+            registerServer(client, n);
+        }
+    }
+
+    /** Repeats the registration of server n until the group accepts it. */
+    static void registerServer(RaftMetadataClient client, int n) {
+        await(() -> client.submit(register(n, 1)) instanceof Answer.Registered);
+    }
+
+    static void registerServers(RaftMetadataClient client, int count) {
+        for (int n = 1; n <= count; n++) {
+            registerServer(client, n);
+        }
+    }
+
+    static int serverCount(RaftMetadataClient client) {
+        return ((Answer.Servers) client.ask(new Query.ListServers())).servers().size();
+    }
+
+    static List<String> volumeNames(RaftMetadataClient client) {
+        return ((Answer.Volumes) client.ask(new Query.ListVolumes()))
+                .volumes().stream().map(VolumeRow::name).toList();
     }
 
     /** Waits for a leader, and returns its id. */

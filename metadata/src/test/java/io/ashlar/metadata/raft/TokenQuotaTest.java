@@ -36,14 +36,10 @@ class TokenQuotaTest {
 
     @Test
     void theQuotaHoldsInBatchesAndReceiptsOutliveTheLeader(@TempDir Path directory) {
-        try (TestGroup group =
-                        new TestGroup(directory, c -> c.withSessionTerm(Duration.ofMinutes(1)));
-                RaftMetadataClient client =
-                        new RaftMetadataClient(
-                                group.startAll().addresses(), Duration.ofMinutes(1));
+        try (TestGroup group = TestGroup.withLongSessions(directory);
+                RaftMetadataClient client = group.startAll().client(Duration.ofMinutes(1));
                 ExecutorService callers = Executors.newFixedThreadPool(CALLERS)) {
-            TestGroup.await(
-                    () -> client.submit(Cluster.register(1, 1)) instanceof Answer.Registered);
+            TestGroup.registerServer(client, 1);
             Command create =
                     new Command.CreateToken(
                             "ci",

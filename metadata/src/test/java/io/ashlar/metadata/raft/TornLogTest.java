@@ -1,20 +1,15 @@
 package io.ashlar.metadata.raft;
 
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,20 +25,12 @@ class TornLogTest {
     @BeforeEach
     void writeALog(@TempDir Path home) throws IOException {
         directory = home;
-        int port = TestGroup.freePorts(1).getFirst();
-        config = PeerConfig.of("m1", "m1@127.0.0.1:" + port, directory);
+        config = TestGroup.singlePeer(directory);
         try (MetadataPeer _ = MetadataPeer.start(config);
                 RaftMetadataClient client = client()) {
-            Command register = register(1, 1);
-            TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
+            TestGroup.registerServer(client, 1);
         }
-        Path open;
-        try (Stream<Path> files = Files.list(PeerDirectory.log(directory).resolve("current"))) {
-            open =
-                    files.filter(file -> file.getFileName().toString().contains("inprogress"))
-                            .findFirst()
-                            .orElseThrow();
-        }
+        Path open = TestGroup.openSegment(directory);
         // An entry's length and first bytes; the remainder is still preallocated zeros.
         byte[] torn = new byte[4096];
         torn[0] = 100;
@@ -60,8 +47,7 @@ class TornLogTest {
         Files.createFile(directory.resolve("running"));
         try (MetadataPeer _ = MetadataPeer.start(config);
                 RaftMetadataClient client = client()) {
-            Answer.Servers found = (Answer.Servers) client.ask(new Query.ListServers());
-            assertEquals(1, found.servers().size());
+            assertEquals(1, TestGroup.serverCount(client));
         }
     }
 
