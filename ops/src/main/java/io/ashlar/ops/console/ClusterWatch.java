@@ -2,6 +2,7 @@ package io.ashlar.ops.console;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
@@ -83,6 +84,7 @@ public final class ClusterWatch {
     private final CachedQuery<Scanned> snapshots;
     private final RecentQueries<String, Optional<Content>> details;
     private final RecentQueries<VolumeSearch, Scanned> pages;
+    private final RecentQueries<List<VolumeId>, Content> lastBackups;
     private final RecentQueries<Faults, DegradedVolumes> degraded;
     private final Semaphore searches = new Semaphore(MAX_SEARCHES);
 
@@ -120,6 +122,9 @@ public final class ClusterWatch {
                 new RecentQueries<>(
                         MAX_CACHED,
                         search -> new CachedQuery<>(() -> search(search), Scanned::rows, clock));
+        this.lastBackups =
+                new RecentQueries<>(
+                        MAX_CACHED, ids -> new CachedQuery<>(() -> readLastBackups(ids), clock));
         this.degraded =
                 new RecentQueries<>(
                         1,
@@ -158,6 +163,11 @@ public final class ClusterWatch {
         return backups.get().content();
     }
 
+    /** The JSON of the times of these volumes' last good backups. */
+    Content lastBackups(List<VolumeId> volumes) {
+        return lastBackups.get(volumes);
+    }
+
     /** The JSON of a {@link SnapshotSummary}. */
     Content snapshots() {
         return snapshots.get().content();
@@ -166,6 +176,10 @@ public final class ClusterWatch {
     /** The details of one volume as JSON; empty if the volume does not exist. */
     Optional<Content> volume(String name) {
         return details.get(name);
+    }
+
+    private Content readLastBackups(List<VolumeId> volumes) {
+        return Content.json(Json.line(VolumePage.backups(metadata, volumes)));
     }
 
     private Content listAll() {

@@ -3,14 +3,17 @@ package io.ashlar.ops.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.VolumeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The files and data of the console, independent of the HTTP server. Paths start with a slash and
@@ -104,10 +107,25 @@ public final class ConsoleSite {
             case "/snapshots.json" -> Optional.of(watch.snapshots());
             case String list when list.startsWith("/list/") ->
                     VolumeSearch.decode(list.substring("/list/".length())).map(watch::page);
+            case String ids when ids.startsWith("/last-backups/") ->
+                    volumeIds(ids.substring("/last-backups/".length())).map(watch::lastBackups);
             case String volume when volume.startsWith("/volume/") ->
                     decode(volume.substring("/volume/".length())).flatMap(watch::volume);
             default -> Optional.empty();
         };
+    }
+
+    /** Parses the comma-separated ids of at most one page of volumes. */
+    private static Optional<List<VolumeId>> volumeIds(String text) {
+        try {
+            List<VolumeId> ids =
+                    Stream.of(text.split(",", VolumePage.ROWS))
+                            .map(id -> new VolumeId(Long.parseLong(id)))
+                            .toList();
+            return Optional.of(ids);
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<String> decode(String encoded) {

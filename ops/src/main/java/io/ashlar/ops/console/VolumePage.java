@@ -52,7 +52,7 @@ record VolumePage(
         List<VolumesReport.Volume> volumes = found.items();
         return new VolumePage(
                 VolumeListReport.rows(metadata, volumes),
-                backups(metadata, volumes),
+                backups(metadata, volumes.stream().map(one -> new VolumeId(one.id())).toList()),
                 found.total(),
                 found.matching(),
                 found.skipped(),
@@ -60,12 +60,11 @@ record VolumePage(
                 now);
     }
 
-    private static Map<Long, Long> backups(
-            MetadataClient metadata, List<VolumesReport.Volume> volumes) {
-        if (volumes.isEmpty()) {
+    /** Returns the time of the last good backup by volume id, in ms since 1970. */
+    static Map<Long, Long> backups(MetadataClient metadata, List<VolumeId> ids) {
+        if (ids.isEmpty()) {
             return Map.of();
         }
-        List<VolumeId> ids = volumes.stream().map(volume -> new VolumeId(volume.id())).toList();
         return BackupSummary.jobs(metadata, ids).backups().stream()
                 .collect(
                         Collectors.toMap(

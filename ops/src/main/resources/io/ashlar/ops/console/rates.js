@@ -14,6 +14,7 @@ const KINDS = [
 ];
 
 const samples = [];
+let latest = new Map();
 
 /** Sums the rates of volumes. Without requests, the latency is undefined. */
 function total(volumes) {
@@ -31,6 +32,7 @@ function total(volumes) {
 /** Adds a sample, and drops those that no chart shows any more. */
 export function record({ volumes }) {
   const at = Date.now();
+  latest = new Map(volumes.map((volume) => [volume.volume, volume]));
   samples.push({
     at,
     all: total(volumes),
@@ -40,8 +42,8 @@ export function record({ volumes }) {
   while (samples[0].at < at - LONGEST_MILLIS) samples.shift();
 }
 
-/** The latest rates of a volume, if it has any I/O. */
-export const ratesOf = (name) => samples.at(-1)?.volumes.get(name);
+/** The latest rates of a volume, if it has any I/O or a resync. */
+export const ratesOf = (name) => latest.get(name);
 
 /** Creates the three charts. `show` draws the named volume, or without a name the whole cluster. */
 export function rateCharts() {

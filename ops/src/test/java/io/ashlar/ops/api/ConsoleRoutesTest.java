@@ -91,7 +91,7 @@ class ConsoleRoutesTest {
         List<ServerReport.VolumeUse> rates = new ArrayList<>();
         for (String name : List.of("a-1", "b-1")) {
             Files.createDirectory(store.resolve(name));
-            rates.add(new ServerReport.VolumeUse(name, 1, 1, 1, 1, 1, 0, 0));
+            rates.add(new ServerReport.VolumeUse(name, 1, 1, 1, 1, 1, 0, 4096));
         }
         api.cluster.heartbeat(
                 1,
@@ -107,6 +107,8 @@ class ConsoleRoutesTest {
         assertEquals(
                 List.of("a-1"),
                 tenant.send("GET /v1/rates").expect(200).findValuesAsText("volume"));
+        assertEquals(
+                4096, tenant.send("GET /v1/rates").expect(200).findPath("copyLeftBytes").asInt());
     }
 
     @Test

@@ -9,6 +9,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.explain.Overview;
 import io.ashlar.ops.report.ExplainReport;
 import io.ashlar.ops.report.Json;
@@ -90,6 +93,9 @@ class ClusterWatchTest {
                         "/list/",
                         "/list/%",
                         "/list/YQ",
+                        "/last-backups/",
+                        "/last-backups/db",
+                        "/last-backups/1" + ",1".repeat(VolumePage.ROWS),
                         "/list/" + "CgoK".repeat(600))) {
             assertEquals(Optional.empty(), site.data(path), path);
         }
@@ -152,6 +158,22 @@ class ClusterWatchTest {
         assertEquals(count, summary.get("total").asInt());
         assertEquals(SnapshotSummary.SHOWN, summary.get("newest").size());
         assertEquals("volume-1000", summary.at("/newest/0/volume").asText());
+    }
+
+    @Test
+    void tellsTheLastBackupsOfTheListedVolumes() throws IOException {
+        create(2);
+        cluster.snapshot("volume-1", "monday", 1);
+        SnapshotRow snapshot =
+                MetadataRequests.over(cluster).volume("volume-1").snapshots().getFirst();
+        BackupRow backup = new BackupRow(snapshot.volume(), snapshot.id(), 1, "/backups", "monday");
+        cluster.submit(new Command.RecordBackup(backup, 0, 0));
+
+        String ids = String.join(",", list("", "").findValuesAsText("id"));
+
+        assertEquals(
+                "{\"" + snapshot.volume().value() + "\":1}",
+                get("/last-backups/" + ids).toString());
     }
 
     @Test

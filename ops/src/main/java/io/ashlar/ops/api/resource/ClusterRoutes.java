@@ -99,7 +99,9 @@ final class ClusterRoutes {
             long writes,
             long readBytes,
             long writtenBytes,
-            @JsonPropertyDescription("The mean latency.") double waitMillis) {}
+            @JsonPropertyDescription("The mean latency.") double waitMillis,
+            @JsonPropertyDescription("The bytes that its resyncs have yet to copy.")
+                    Optional<Long> copyLeftBytes) {}
 
     private ClusterRoutes() {}
 
@@ -164,7 +166,8 @@ final class ClusterRoutes {
                                         row.writes(),
                                         row.readBytes(),
                                         row.writtenBytes(),
-                                        row.waitMillis()))
+                                        row.waitMillis(),
+                                        Optional.of(row.copyLeftBytes())))
                         .toList());
     }
 

@@ -1,11 +1,11 @@
 import { copies, healthOf, labels } from '../../cells.js';
 import { element } from '../../dom.js';
 import { ratesOf } from '../../rates.js';
-import { bytes } from '../../words.js';
+import { bytes, latency, past } from '../../words.js';
 import * as backup from '../actions/backups.js';
 import * as snapshot from '../actions/snapshots.js';
 import { create, label, purge, remove, undelete } from '../actions/volumes.js';
-import { PAGE, all, costly, get, may } from '../api.js';
+import { PAGE, all, costly, get, may, token } from '../api.js';
 import { anonymous } from '../session.js';
 import { asOf, buttons, choice, filter, list, pager, section, size, time, volumeLink } from '../widgets.js';
 
@@ -25,6 +25,16 @@ export function labelsOf(volume, most) {
   return labels({ labels: Object.fromEntries(Object.entries(volume.labels).filter(([key]) => !key.startsWith('ashlar.io/'))) }, most);
 }
 
+function resyncOf({ name }) {
+  const left = ratesOf(name)?.copyLeftBytes;
+  return left > 0 && element('span.quiet', {}, `, ${bytes(left)} to copy`);
+}
+
+function latencyOf({ name }) {
+  const rate = ratesOf(name);
+  return rate?.reads || rate?.writes ? latency(rate.waitMillis) : '';
+}
+
 function checkbox(text, items) {
   const onclick = ({ target }) => {
     items.forEach(({ id }) => (target.checked ? selected.add(id) : selected.delete(id)));
@@ -41,6 +51,7 @@ export async function volumes({ query: { search, health, sort, cursor, deletedCu
     !anonymous && all('backup-stores'),
     !anonymous && get('deleted-volumes', { cursor: deletedCursor, limit: PAGE }),
   ]);
+  const backups = !token.prefix && page.items.length > 0 && await get(`./last-backups/${page.items.map(({ id }) => id).join(',')}`);
   return () => {
     const chosen = page.items.filter(({ id }) => selected.has(id));
     const names = chosen.map(({ name }) => name);
@@ -55,12 +66,14 @@ export async function volumes({ query: { search, health, sort, cursor, deletedCu
       below: [list(page.items, [
         may('volumes') && [checkbox('Select all on this page', page.items), (row) => checkbox(`Select ${row.name}`, [row]), '.select'],
         ['Volume', (row) => volumeLink(row.name), '.long', ''],
-        ['State', stateOf, '', 'health'],
+        ['State', (row) => [stateOf(row), resyncOf(row)], '', 'health'],
         ['Mirrors', mirrorsOf, '.wide'],
         ['Size', (row) => bytes(row.size), '.number', 'size'],
         ['Data', (row) => size(row.usedBytes), '.number', 'used'],
         ['Read/s', (row) => bytes(ratesOf(row.name)?.readBytes ?? 0), '.number.wide'],
         ['Written/s', (row) => bytes(ratesOf(row.name)?.writtenBytes ?? 0), '.number.wide'],
+        ['Latency', latencyOf, '.number.wide'],
+        backups && ['Backup', ({ id }) => (backups[id] ? `${past(backups[id])} ago` : element('span.quiet', {}, 'none')), '.wide.short'],
         ['Coordinator', (row) => row.coordinator ?? element('span.quiet', {}, 'idle'), '.wide.short'],
         ['Labels', (row) => element('span.labels', {}, labelsOf(row, 2)), '.wide'],
       ], search || health || cursor ? 'No volume matches.' : 'There are no volumes yet.'), pager(page), deleted && deleted.items.length > 0 && deletedVolumes(deleted)],
