@@ -462,9 +462,25 @@ public final class Backups implements AutoCloseable {
     /** Prunes like {@code prune}, but returns the holds on expired backups instead of warning. */
     public PruneResult applyRetention(
             String volume, Retention retention, Optional<String> cluster, boolean dryRun) {
+        return applyRetention(volume, retention, cluster, dryRun, () -> {});
+    }
+
+    /** Also runs {@code accepted} when the pruning can no longer be refused. */
+    @Internal
+    public PruneResult applyRetention(
+            String volume,
+            Retention retention,
+            Optional<String> cluster,
+            boolean dryRun,
+            Runnable accepted) {
         VolumeStore store = dryRun ? store(volume) : storeToChange(volume);
         return new Pruning(store)
-                .prune(retention, roots -> roots.ofCluster(cluster, store::warn), Set.of(), dryRun);
+                .prune(
+                        retention,
+                        roots -> roots.ofCluster(cluster, store::warn),
+                        Set.of(),
+                        dryRun,
+                        accepted);
     }
 
     /**
@@ -479,7 +495,8 @@ public final class Backups implements AutoCloseable {
                                 retention,
                                 roots -> Expiry.scopeAfter(made, roots.of(Root.identity(made))),
                                 Set.of(made.name()),
-                                false));
+                                false,
+                                () -> {}));
     }
 
     private Pruned warnOfHolds(PruneResult result) {

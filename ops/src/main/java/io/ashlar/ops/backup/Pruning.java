@@ -34,12 +34,14 @@ final class Pruning {
      *
      * @param scope selects the backups to which the retention applies
      * @param spared the names of backups that are kept even if they have expired
+     * @param accepted runs when every check has passed, and only the work on the packs remains
      */
     PruneResult prune(
             Retention retention,
             Function<Roots, List<Root>> scope,
             Set<String> spared,
-            boolean dryRun) {
+            boolean dryRun,
+            Runnable accepted) {
         if (retention.isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -49,6 +51,7 @@ final class Pruning {
         if (dryRun) {
             Roots roots = Roots.read(store);
             Plan plan = plan(roots, retention, scope, spared);
+            accepted.run();
             long bytes = new Garbage(store, roots, Set.copyOf(plan.delete)).bytes();
             return new PruneResult(new Backups.Pruned(plan.delete, bytes), plan.held);
         }
@@ -58,7 +61,7 @@ final class Pruning {
             List<Hold> held = new ArrayList<>(plan.held);
             plan.delete.forEach(name -> held.addAll(holds.deleteUnlessHeld(lock, name)));
             List<String> deleted = without(plan.delete, held);
-            long bytes = freeAndRepack(lock, roots, deleted);
+            long bytes = freeAndRepack(lock, roots, deleted, accepted);
             return new PruneResult(new Backups.Pruned(deleted, bytes), List.copyOf(held));
         } finally {
             StoredPacks.markUnreadable(store);
@@ -108,8 +111,13 @@ final class Pruning {
      * Deletes the garbage and then compacts packs, in this order because compaction needs free
      * space. Returns the number of bytes freed.
      */
-    private long freeAndRepack(VolumeLock lock, Roots roots, List<String> deleted) {
-        Garbage garbage = deleteGarbage(lock, roots, deleted);
+    private long freeAndRepack(
+            VolumeLock lock, Roots roots, List<String> deleted, Runnable accepted) {
+        Garbage garbage = findGarbage(roots, deleted);
+        if (garbage.unreadable().isEmpty()) {
+            accepted.run();
+        }
+        garbage.delete(lock);
         if (!garbage.unreadable().isEmpty()) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
@@ -204,12 +212,18 @@ final class Pruning {
                         backup);
     }
 
-    /**
-     * Deletes the garbage, after the roots of the named backups have been deleted. Before it
-     * deletes packs, it lists the roots again and requires the same result, because a backup that a
-     * faulty listing omitted would lose its packs.
-     */
     private Garbage deleteGarbage(VolumeLock lock, Roots roots, List<String> names) {
+        Garbage garbage = findGarbage(roots, names);
+        garbage.delete(lock);
+        return garbage;
+    }
+
+    /**
+     * Finds the garbage, after the roots of the named backups have been deleted. It then lists the
+     * roots again and requires the same result, because a backup that a faulty listing omitted
+     * would lose its packs.
+     */
+    private Garbage findGarbage(Roots roots, List<String> names) {
         Garbage garbage = new Garbage(store, roots, Set.copyOf(names));
         Set<String> expected = new TreeSet<>(roots.listed());
         names.forEach(expected::remove);
@@ -219,7 +233,6 @@ final class Pruning {
                     "the store's list of the backups of '%s' changed unexpectedly, so no pack was deleted: try again"
                             .formatted(store.volume()));
         }
-        garbage.delete(lock);
         return garbage;
     }
 }

@@ -393,12 +393,12 @@ final class BackupCommands {
                 store,
                 backups -> {
                     PruneResult result =
-                            beginWork(backups, Optional.of(volume))
-                                    .applyRetention(
-                                            volume,
-                                            retention,
-                                            normalized(cluster).or(this::reachableCluster),
-                                            dryRun);
+                            backups.applyRetention(
+                                    volume,
+                                    retention,
+                                    normalized(cluster).or(this::reachableCluster),
+                                    dryRun,
+                                    BackgroundCommand::workBegins);
                     Backups.Pruned pruned = result.pruned();
                     return new BackupRetentionReport(
                             new BackupPruneReport(volume, pruned.deleted(), pruned.bytes(), dryRun),
