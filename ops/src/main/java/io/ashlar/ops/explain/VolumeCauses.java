@@ -4,7 +4,6 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeView;
@@ -17,6 +16,8 @@ import java.util.Optional;
 
 /**
  * Finds the extents that each fault of a volume's condition affects, and collects each cause once.
+ * The condition decides how many copies the worst extents have. The tables, which may be older or
+ * newer, only tell which extents those are, and how the others compare.
  */
 final class VolumeCauses {
 
@@ -43,7 +44,18 @@ final class VolumeCauses {
                             fault -> fault.mirrors().forEach(mirror -> unusable.put(mirror, kind)));
         }
         condition.faults().forEach(this::examine);
-        view.extents().forEach(this::examine);
+        int fewest = view.extents().stream().mapToInt(this::copies).min().orElse(0);
+        for (ExtentRow extent : view.extents()) {
+            int copies = copies(extent);
+            examine(
+                    extent,
+                    copies == fewest ? condition.usable() : Math.max(copies, condition.usable()));
+        }
+        if (fewest > 0) { // the tables do not show an outage
+            condition
+                    .fault(VolumeFault.Kind.NO_MIRROR)
+                    .ifPresent(fault -> addFault(fault, Urgency.STOPPED));
+        }
     }
 
     /** Returns the causes, in the order in which they were found. */
@@ -71,10 +83,9 @@ final class VolumeCauses {
     }
 
     private void examine(VolumeFault fault) {
-        Cause own = new Cause.OfVolume(fault.kind(), fault.servers(), fault.subject());
         switch (fault.kind()) {
-            case POWER_LOSS, NO_PARENT, WAITS_FOR_DEVICE -> addCause(own, Urgency.STOPPED);
-            case PARENT_STALE, PARENT_OVERRIDDEN, UNREPORTED -> addCause(own, Urgency.UNKNOWN);
+            case POWER_LOSS, NO_PARENT, WAITS_FOR_DEVICE -> addFault(fault, Urgency.STOPPED);
+            case PARENT_STALE, PARENT_OVERRIDDEN, UNREPORTED -> addFault(fault, Urgency.UNKNOWN);
             case NO_KEY ->
                     view.volume()
                             .policy()
@@ -87,11 +98,8 @@ final class VolumeCauses {
         }
     }
 
-    private void examine(ExtentRow extent) {
+    private void examine(ExtentRow extent, int usable) {
         int wanted = view.volume().policy().mirrors();
-        ExtentMembers members = ExtentMembers.of(extent, this::location, this::state);
-        int usable = ExtentMembers.servers(members.kept()).size();
-        boolean waits = members.recoverable() == Verdict.NO;
         Urgency urgency = urgency(usable, wanted);
         if (condition.usable() > 0
                 && usable < view.volume().policy().minCopies()
@@ -104,7 +112,7 @@ final class VolumeCauses {
             boolean awaited = usable > 0 || extent.inSync().contains(mirror);
             cause(extent, mirror)
                     // The finding for the power loss covers these mirrors.
-                    .filter(cause -> !(waits && cause instanceof Cause.Suspect))
+                    .filter(cause -> usable > 0 || !(cause instanceof Cause.Suspect))
                     .ifPresent(cause ->
                             addCause(
                                     cause,
@@ -130,6 +138,11 @@ final class VolumeCauses {
         }
     }
 
+    private int copies(ExtentRow extent) {
+        return ExtentMembers.servers(ExtentMembers.of(extent, this::location, this::state).kept())
+                .size();
+    }
+
     private ExtentMembers.State state(LocationRow at) {
         if (unusable.get(at.mirror()) == VolumeFault.Kind.SUSPECT) {
             return ExtentMembers.State.SUSPECT;
@@ -145,6 +158,10 @@ final class VolumeCauses {
             return Urgency.NOTICE;
         }
         return usable == 1 ? Urgency.AT_RISK : Urgency.DEGRADED;
+    }
+
+    private void addFault(VolumeFault fault, Urgency urgency) {
+        addCause(new Cause.OfVolume(fault.kind(), fault.servers(), fault.subject()), urgency);
     }
 
     private void addCause(Cause cause, Urgency urgency) {
