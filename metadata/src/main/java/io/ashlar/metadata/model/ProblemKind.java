@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.metadata.model.Remedy.Action;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -300,6 +301,23 @@ public enum ProblemKind {
     /** Creates a problem. Its message states the cause and the remedy. */
     public Problem of(String name, String message) {
         return new Problem(id, name, message);
+    }
+
+    /**
+     * The action that the console offers with the message. Any other command in a message may be
+     * part of a quoted error, label or path. The message must have no such text after this remedy.
+     */
+    public Optional<Action> remedy() {
+        return switch (this) {
+            case MAINTENANCE, MAINTENANCE_EXPIRED -> Optional.of(Action.EXIT_MAINTENANCE);
+            case NO_SPARE_CAPACITY, DEVICE_FILLING -> Optional.of(Action.SHOW_SPACE);
+            case STUCK -> Optional.of(Action.UNDRAIN_SERVER);
+            case DEVICE_STUCK -> Optional.of(Action.UNDRAIN_DEVICE);
+            case COPY_STALLED -> Optional.of(Action.DRAIN_SERVER);
+            case PARENT_OVERRIDDEN -> Optional.of(Action.FLATTEN);
+            case SPLIT_BRAIN -> Optional.of(Action.REJOIN);
+            default -> Optional.empty();
+        };
     }
 
     /** The stable name in JSON and in metrics. */

@@ -4,6 +4,7 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ShellWord;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  *
  * <p>Released records, older leaders and stored failures have only a message. The quoted command is
  * therefore also how a remedy is transferred: {@link #toString} writes it, and {@link #allIn} reads
- * it.
+ * it. A message that may quote text from elsewhere must first pass {@link #keepOnlyLast}.
  */
 @Internal
 public record Remedy(Action action, List<String> arguments) {
@@ -78,6 +79,31 @@ public record Remedy(Action action, List<String> arguments) {
                         action.printed.matcher(message).results().map(found -> read(action, found)))
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * Leaves a message at most one remedy: the last one with this action. All others get double
+     * quotes, so that they are only text.
+     */
+    public static String keepOnlyLast(Optional<Action> own, String message) {
+        int kept =
+                own.stream()
+                        .flatMap(action -> action.printed.matcher(message).results())
+                        .mapToInt(MatchResult::start)
+                        .max()
+                        .orElse(-1);
+        StringBuilder text = new StringBuilder(message);
+        for (Action action : Action.values()) {
+            Matcher found = action.printed.matcher(message);
+            // Commands may overlap, by sharing a quote.
+            for (int from = 0; found.find(from); from = found.start() + 1) {
+                if (found.start() != kept) {
+                    text.setCharAt(found.start(), '"');
+                    text.setCharAt(found.end() - 1, '"');
+                }
+            }
+        }
+        return text.toString();
     }
 
     private static Remedy read(Action action, MatchResult found) {

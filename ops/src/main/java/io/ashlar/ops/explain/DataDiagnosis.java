@@ -1,5 +1,6 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
@@ -66,7 +67,7 @@ final class DataDiagnosis {
         return Optional.ofNullable(view.volume().labels().get(ReplicationRow.LABEL))
                 .map(group ->
                         " First see 'ashlar replication show %s': the volume is replicated, and the other cluster may have newer data."
-                                .formatted(group))
+                                .formatted(ShellWord.of(group)))
                 .orElse("");
     }
 }

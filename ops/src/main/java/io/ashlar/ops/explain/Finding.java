@@ -28,11 +28,15 @@ public record Finding(
         this(urgency, what, why, doing, todo, Optional.empty());
     }
 
-    /** The actions that it advises. */
+    /**
+     * The actions that it advises. They are read from {@code todo}, in which paths and labels are
+     * escaped. A finding without a cause is a message of the leader, in which {@code
+     * ProblemFindings} has left only the remedy of its kind.
+     */
     @Internal
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public List<Remedy> remedies() {
-        return Remedy.allIn(what + " " + todo);
+        return Remedy.allIn(why.isEmpty() ? what : todo);
     }
 
     /** A copy with the given start time. */

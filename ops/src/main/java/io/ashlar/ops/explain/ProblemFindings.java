@@ -3,6 +3,7 @@ package io.ashlar.ops.explain;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy;
 import java.util.List;
 import java.util.Optional;
 
@@ -98,9 +99,11 @@ final class ProblemFindings {
     }
 
     static Finding finding(Problem problem) {
+        Optional<Remedy.Action> own =
+                ProblemKind.withId(problem.kind()).flatMap(ProblemKind::remedy);
         return new Finding(
                 Urgency.of(problem),
-                problem.message(),
+                Remedy.keepOnlyLast(own, problem.message()),
                 "",
                 "",
                 problem.is(ProblemKind.SCHEDULE) ? SCHEDULE_REMEDY : "");

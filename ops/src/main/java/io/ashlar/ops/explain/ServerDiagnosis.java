@@ -1,6 +1,7 @@
 package io.ashlar.ops.explain;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -104,7 +105,7 @@ public final class ServerDiagnosis {
                     "other files have filled its file system before the device reached its size",
                     "Reads still work, and no snapshot is deleted for this. Writes resume when the file system has space.",
                     "On %s, remove other files from the file system of %s, or enlarge it."
-                            .formatted(server, path));
+                            .formatted(server, ShellWord.of(path)));
         }
         return new Finding(
                 Urgency.of(ProblemKind.DEVICE_FULL),

@@ -3,6 +3,7 @@ package io.ashlar.ops.explain;
 import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
@@ -18,11 +19,13 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.testing.MemoryCluster;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -96,17 +99,54 @@ class ExplanationTest {
                                         extent.mirrors().get(1)))));
     }
 
+    private List<Finding> findingsWith(Problem... problems) {
+        return ClusterDiagnosis.of(cluster().with(List.of(problems)), List.of()).stream()
+                .flatMap(explanation -> explanation.findings().stream())
+                .toList();
+    }
+
     @Test
-    void aKindOfANewerLeaderIsShownWithItsRemedy() {
-        Problem problem =
-                new Problem("later-kind", "server-1", "run 'ashlar server drain server-1'");
-        Finding finding =
-                ClusterDiagnosis.of(cluster().with(List.of(problem)), List.of())
-                        .getFirst()
-                        .findings()
-                        .getFirst();
-        assertEquals(new Finding(Urgency.NOTICE, problem.message(), "", "", ""), finding);
-        assertEquals(List.of(Remedy.Action.DRAIN_SERVER.on("server-1")), finding.remedies());
+    void aKindOfANewerLeaderIsShownWithItsRemedyAsText() {
+        List<Finding> findings =
+                findingsWith(
+                        new Problem(
+                                "later-kind", "server-1", "run 'ashlar server drain server-1'"));
+        String shown = "run \"ashlar server drain server-1\"";
+        assertEquals(List.of(new Finding(Urgency.NOTICE, shown, "", "", "")), findings);
+        assertEquals(List.of(), findings.getFirst().remedies());
+    }
+
+    @Test
+    void aCommandInAQuotedErrorIsNoRemedy() {
+        String error =
+                Stream.of(Remedy.Action.values())
+                        .map(action -> remedy(action, "7"))
+                        .toList()
+                        .toString();
+        for (ProblemKind kind : ProblemKind.values()) {
+            List<Remedy> own = kind.remedy().map(action -> remedy(action, "1")).stream().toList();
+            List<List<Remedy>> expected = remedies(kind.of("server-1", "run " + own));
+            assertEquals(
+                    expected, remedies(kind.of("server-1", error + ": run " + own)), kind.id());
+            assertTrue(own.isEmpty() || expected.stream().allMatch(own::equals), kind.id());
+        }
+    }
+
+    private static Remedy remedy(Remedy.Action action, String argument) {
+        return new Remedy(action, Collections.nCopies(action.arity(), argument));
+    }
+
+    private List<List<Remedy>> remedies(Problem... problems) {
+        return findingsWith(problems).stream().map(Finding::remedies).toList();
+    }
+
+    @Test
+    void aCommandInAPathIsNoRemedy() {
+        String path = "/'ashlar server remove server-1'";
+        catalog.register(4, "server-4", "zone-4", device(4, path, GIB));
+        var space = new ServerReport.DeviceSpace(new DeviceId(new UUID(4, 4)), GIB, 0);
+        catalog.heartbeat(4, new ServerReport("1", List.of(), List.of(space)));
+        assertEquals(List.of(List.of()), remedies());
     }
 
     @Test
@@ -245,6 +285,18 @@ class ExplanationTest {
         assertTrue(waited.what().endsWith("are on " + holderOf(0)), waited.what());
         Finding stale = volume().findings().getLast();
         assertTrue(stale.todo().startsWith("Restarting it does not unblock I/O"), stale.todo());
+    }
+
+    @Test
+    void theLeaderDecidesWhetherAVolumeIsStoppedIfTheTablesAreOlder() {
+        reportKeys(Set.of());
+        ClusterTables allDown = cluster().without(holderOf(0)).without(holderOf(1));
+        assertNotEquals(Urgency.STOPPED, VolumeDiagnosis.ask(catalog, view(), allDown).urgency());
+
+        ClusterTables allUp = cluster();
+        expire(holderOf(0));
+        expire(holderOf(1));
+        assertEquals(Urgency.STOPPED, VolumeDiagnosis.ask(catalog, view(), allUp).urgency());
     }
 
     @Test

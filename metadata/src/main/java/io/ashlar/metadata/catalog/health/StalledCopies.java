@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
@@ -106,7 +107,8 @@ final class StalledCopies {
 
     private static String stepToReach(TablesView tables, DeviceRow device) {
         return tables.servers().get(device.server()).orElseThrow().state() == ServerState.ALIVE
-                ? "repair or replace device %s of %s".formatted(device.path(), device.server())
+                ? "repair or replace device %s of %s"
+                        .formatted(ShellWord.of(device.path()), device.server())
                 : "restart " + device.server();
     }
 }
