@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.FromMirror;
@@ -21,7 +21,6 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -71,15 +70,7 @@ final class BranchPointTest implements CoordinatorPort {
                         .withOverride(
                                 new OverrideRecord(
                                         4, 2, List.of(CHOSEN), List.of(LOST), "op", "lost", 1));
-        VolumeRow volume =
-                new VolumeRow(
-                        row.volume(),
-                        "v",
-                        1 << 20,
-                        1 << 20,
-                        List.of(row.id()),
-                        new VolumePolicy(2, 1),
-                        Lease.NEVER);
+        VolumeRow volume = TestValues.volume(row, 1 << 20, new VolumePolicy(2, 1));
         Map<MirrorId, LocationRow> places =
                 Map.of(
                         CHOSEN,
@@ -92,7 +83,7 @@ final class BranchPointTest implements CoordinatorPort {
                                 new DeviceId(new UUID(9, 1))));
         VolumeCoordinator coordinator =
                 new VolumeCoordinator(
-                        new ClusterId(new UUID(1, 2)),
+                        TestValues.CLUSTER,
                         EPOCH,
                         new VolumeView(volume, List.of(row), places, Map.of()),
                         SERVER,

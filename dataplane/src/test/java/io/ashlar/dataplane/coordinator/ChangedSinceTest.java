@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.metadata.catalog.Applier;
 import io.ashlar.metadata.catalog.NewBeginning;
@@ -19,7 +20,6 @@ import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,14 +65,7 @@ class ChangedSinceTest {
         tables.volumes()
                 .put(
                         VOLUME,
-                        new VolumeRow(
-                                VOLUME,
-                                "db",
-                                1 << 20,
-                                1 << 20,
-                                List.of(EXTENT),
-                                new VolumePolicy(2, 1),
-                                lease));
+                        TestValues.volume(row(), 1 << 20, new VolumePolicy(2, 1)).withLease(lease));
         MemberEvent activated =
                 new MemberEvent.Activated(
                         EXTENT, epoch, row().setVersion(), row().inSync(), kept + 1, lossy);

@@ -5,13 +5,13 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.journal.ResyncSize;
 import io.ashlar.dataplane.message.FromMirror;
@@ -261,21 +261,13 @@ final class CoordinatorFixture implements CoordinatorPort {
                         .withInSync(inSync)
                         .withHistory(List.of(new EpochStart(1, 1)), 0)
                         .withFlushed(flushed);
-        volume =
-                new VolumeRow(
-                        row.volume(),
-                        "v",
-                        PAGES << 20,
-                        PAGES << 20,
-                        List.of(row.id()),
-                        policy,
-                        Lease.NEVER);
+        volume = TestValues.volume(row, PAGES << 20, policy);
         VolumeView view =
                 new VolumeView(
                         volume, List.of(row), Map.of(A, location(A), B, location(B)), Map.of());
         coordinator =
                 new VolumeCoordinator(
-                        new ClusterId(new UUID(1, 2)),
+                        TestValues.CLUSTER,
                         EPOCH,
                         view,
                         serverOf(A),

@@ -10,6 +10,7 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
@@ -51,8 +52,7 @@ final class DeletionDuringResyncTest {
 
     /** Answers a resync's list requests, and returns the snapshot points sent to the target. */
     private List<Cut> start() {
-        BlockSet changed = new BlockSet();
-        changed.add(new BlockRange(0, 1));
+        BlockSet changed = TestValues.blocks(new BlockRange(0, 1));
         List<MirrorRequest> atSource = stage.taken(A);
         long atTarget = only(stage.taken(B), MirrorRequest.ListChanged.class).id();
         stage.reply(B, new MirrorReply.Changed(atTarget, changed));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
@@ -28,8 +29,7 @@ final class HungDisksTest {
     private static final long PLENTY = 1L << 40;
 
     private static BlockSet block(long block) {
-        BlockSet set = new BlockSet();
-        set.add(new BlockRange(block, 1));
+        BlockSet set = TestValues.blocks(new BlockRange(block, 1));
         return set;
     }
 

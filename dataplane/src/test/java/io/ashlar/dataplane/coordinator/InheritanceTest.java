@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import static io.ashlar.dataplane.TestValues.blocks;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +11,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -49,15 +51,7 @@ final class InheritanceTest implements BlockSource {
     }
 
     private static Payload filled(int count, byte value) {
-        byte[] bytes = new byte[count << Blocks.SHIFT];
-        Arrays.fill(bytes, value);
-        return Payload.of(bytes);
-    }
-
-    private static BlockSet blocks(BlockRange... ranges) {
-        BlockSet blocks = new BlockSet();
-        List.of(ranges).forEach(blocks::add);
-        return blocks;
+        return Payload.of(TestValues.filled(value, count << Blocks.SHIFT));
     }
 
     /** A mirror lists what it has ever changed. */

@@ -9,6 +9,7 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -28,8 +29,7 @@ final class JoiningTest {
         long written = Blocks.PER_PAGE;
         fixture.pass(50);
         fixture.write(written, 1);
-        BlockSet changed = new BlockSet();
-        changed.add(new BlockRange(0, 1));
+        BlockSet changed = TestValues.blocks(new BlockRange(0, 1));
         fixture.startCopying(changed);
         fixture.write(written, 1); // B has this one, and needs no copy of the block
 

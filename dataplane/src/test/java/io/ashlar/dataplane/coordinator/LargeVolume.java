@@ -3,12 +3,12 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.FromMirror;
@@ -109,7 +109,7 @@ final class LargeVolume implements CoordinatorPort {
                         Lease.NEVER);
         coordinator =
                 new VolumeCoordinator(
-                        new ClusterId(new UUID(1, 2)),
+                        TestValues.CLUSTER,
                         EPOCH,
                         new VolumeView(volume, List.copyOf(rows.values()), locations, Map.of()),
                         SOURCE,

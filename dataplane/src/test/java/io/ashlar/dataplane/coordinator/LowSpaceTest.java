@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -111,8 +112,7 @@ final class LowSpaceTest {
     @Test
     void aResyncBacksOffBeforeItFillsItsTarget() {
         CoordinatorFixture fixture = withTarget(ONE);
-        BlockSet changed = new BlockSet();
-        changed.add(new BlockRange(600, 1));
+        BlockSet changed = TestValues.blocks(new BlockRange(600, 1));
         fixture.startCopying(changed);
         fixture.write(10, 1);
         assertEquals(List.of(10L), fixture.writesTo(B));
@@ -131,9 +131,7 @@ final class LowSpaceTest {
     @Test
     void blocksThatNeedNoSpaceAreCopiedFirst() {
         CoordinatorFixture fixture = withTarget(0);
-        BlockSet changed = new BlockSet();
-        changed.add(new BlockRange(0, 1));
-        changed.add(new BlockRange(256, 1));
+        BlockSet changed = TestValues.blocks(new BlockRange(0, 1), new BlockRange(256, 1));
         fixture.startCopying(changed);
         for (MirrorRequest request : fixture.taken(A)) {
             var read = assertInstanceOf(MirrorRequest.ReadImage.class, request);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import java.util.List;
@@ -31,8 +32,7 @@ final class ResyncBudgetTest {
     void aCopyThatGrowsWhileItWaitsForItsLockIsChargedInFull() {
         fixture.limitCopyRate(1 << 20);
         fixture.write(0, 1);
-        BlockSet twoPages = new BlockSet();
-        twoPages.add(new BlockRange(0, 2 * Blocks.PER_PAGE));
+        BlockSet twoPages = TestValues.blocks(new BlockRange(0, 2 * Blocks.PER_PAGE));
         fixture.startCopying(twoPages);
         assertEquals(List.of(), reads(), "the write is not committed");
 
@@ -46,8 +46,7 @@ final class ResyncBudgetTest {
     /** The time since the previous resync's last copy is not the duration of a copy. */
     @Test
     void aLaterResyncStartsWithoutAPauseWhileClientsAreActive() {
-        BlockSet page = new BlockSet();
-        page.add(new BlockRange(0, Blocks.PER_PAGE));
+        BlockSet page = TestValues.blocks(new BlockRange(0, Blocks.PER_PAGE));
         fixture.startCopying(page);
         assertEquals(List.of(Blocks.PER_PAGE), reads());
         fixture.linkBreaks(B);

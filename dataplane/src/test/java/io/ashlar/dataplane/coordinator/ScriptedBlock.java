@@ -6,6 +6,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
@@ -81,8 +82,7 @@ final class ScriptedBlock {
     private void answer(MirrorId mirror, MirrorRequest request) {
         switch (request) {
             case MirrorRequest.ListChanged list -> {
-                BlockSet changed = new BlockSet();
-                changed.add(new BlockRange(0, 1));
+                BlockSet changed = TestValues.blocks(new BlockRange(0, 1));
                 fixture.reply(mirror, new MirrorReply.Changed(list.id(), changed));
             }
             case MirrorRequest.ListCuts list -> {

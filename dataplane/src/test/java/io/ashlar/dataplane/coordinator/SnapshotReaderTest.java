@@ -17,6 +17,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
@@ -28,7 +29,6 @@ import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -104,15 +104,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
             DeviceId device = new DeviceId(new UUID(0, mirror.value()));
             locations.put(mirror, new LocationRow(mirror, EXTENT, server(mirror), device));
         }
-        VolumeRow volume =
-                new VolumeRow(
-                        new VolumeId(1),
-                        "db",
-                        1 << 20,
-                        1 << 20,
-                        List.of(EXTENT),
-                        new VolumePolicy(3, 1),
-                        Lease.NEVER);
+        VolumeRow volume = TestValues.volume(extent, 1 << 20, new VolumePolicy(3, 1));
         return new VolumeView(volume, List.of(extent), locations, Map.of(), snapshots);
     }
 
@@ -271,15 +263,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
         SnapshotRow large = SNAPSHOT.withSize(PAGES << 20);
         VolumeView small = view(List.of(large));
         ExtentRow extent = small.extents().getFirst();
-        VolumeRow volume =
-                new VolumeRow(
-                        new VolumeId(1),
-                        "db",
-                        PAGES << 20,
-                        PAGES << 20,
-                        List.of(EXTENT),
-                        new VolumePolicy(3, 1),
-                        Lease.NEVER);
+        VolumeRow volume = TestValues.volume(extent, PAGES << 20, new VolumePolicy(3, 1));
         VolumeView view =
                 new VolumeView(
                         volume,

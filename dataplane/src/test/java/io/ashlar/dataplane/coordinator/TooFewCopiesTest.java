@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.Timing;
@@ -98,14 +98,7 @@ final class TooFewCopiesTest {
 
         ExtentState state =
                 new ExtentState(
-                        new MirrorLabel(
-                                new ClusterId(new UUID(1, 2)),
-                                volume,
-                                "v",
-                                1 << 20,
-                                extent,
-                                0,
-                                256),
+                        new MirrorLabel(TestValues.CLUSTER, volume, "v", 1 << 20, extent, 0, 256),
                         1,
                         ExtentRow.born(extent, volume, 0, List.of(A, B)),
                         sessions,

@@ -10,6 +10,7 @@ import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.ServerReport;
@@ -17,10 +18,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -86,10 +84,8 @@ final class MisplacedLeaseTest {
     }
 
     @Test
-    void needsTheMasterKey(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("keys"), "a " + "01".repeat(32));
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        MasterKeys keys = MasterKeys.open(file);
+    void needsTheMasterKey(@TempDir Path directory) {
+        MasterKeys keys = TestValues.masterKeys(directory.resolve("keys"), "01".repeat(32));
         key = Optional.of(keys.wrap(VolumeKey.random()));
         assertFalse(canMove(ROW, ABLE));
         assertTrue(canMove(ROW, ABLE.withMasterKeys(keys.ids())));

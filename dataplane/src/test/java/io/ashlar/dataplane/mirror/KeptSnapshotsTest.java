@@ -3,12 +3,11 @@ package io.ashlar.dataplane.mirror;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.BlockSet;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.FromMirror;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -37,15 +35,7 @@ final class KeptSnapshotsTest implements MirrorPort {
     private final List<StoreRequest> asked = new ArrayList<>();
 
     private Mirror mirror(SnapshotId... snapshots) {
-        MirrorLabel label =
-                new MirrorLabel(
-                        new ClusterId(new UUID(1, 2)),
-                        VOLUME,
-                        "v",
-                        1 << 20,
-                        new ExtentId(3),
-                        0,
-                        256);
+        MirrorLabel label = TestValues.label(VOLUME, 3);
         Position last = new Position(1, 9);
         List<Cut> cuts = List.of(snapshots).stream().map(id -> new Cut(id, last)).toList();
         return Mirror.recovered(

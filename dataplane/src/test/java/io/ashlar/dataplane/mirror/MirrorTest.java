@@ -5,12 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
@@ -42,16 +41,7 @@ final class MirrorTest implements MirrorPort {
     private static final MirrorId ID = new MirrorId(1);
     private static final MirrorRequest.Fence FENCE =
             new MirrorRequest.Fence(
-                    new DeviceId(new UUID(1, 1)),
-                    new MirrorLabel(
-                            new ClusterId(new UUID(1, 2)),
-                            new VolumeId(1),
-                            "v",
-                            1 << 20,
-                            new ExtentId(1),
-                            0,
-                            256),
-                    true);
+                    new DeviceId(new UUID(1, 1)), TestValues.label(new VolumeId(1), 1), true);
 
     private static final MirrorRequest MEMBER =
             new MirrorRequest.Member(new Roster(1, List.of(ID), List.of()));

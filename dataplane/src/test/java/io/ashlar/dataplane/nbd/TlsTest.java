@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.nbd.protocol.Access;
 import io.ashlar.dataplane.nbd.protocol.Dialogue;
 import io.ashlar.dataplane.nbd.protocol.Magic;
@@ -18,7 +19,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -79,8 +79,7 @@ class TlsTest {
 
     @Test
     void servesItsVolumesToTheHolderOfACertificate() throws Exception {
-        byte[] image = new byte[8 << 20];
-        new Random(5).nextBytes(image);
+        byte[] image = TestValues.random(5, 8 << 20);
         Files.write(scratch.resolve("in.img"), image);
         try (TestServer server = open(TlsMode.REQUIRED)) {
             for (String volume : new String[] {"alice1", "alice2"}) { // on different loops

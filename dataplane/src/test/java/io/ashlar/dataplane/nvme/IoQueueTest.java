@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.front.InFlightLimits;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,9 +36,7 @@ final class IoQueueTest {
     private final NvmeTestServer.Volume volume = server.add(8 * MIB);
 
     private static byte[] random(int length) {
-        byte[] bytes = new byte[length];
-        new Random(length).nextBytes(bytes);
-        return bytes;
+        return TestValues.random(length, length);
     }
 
     /** Returns a target whose clients may hold 1 MiB together, and stall for the given time. */

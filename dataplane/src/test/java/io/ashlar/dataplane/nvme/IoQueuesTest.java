@@ -11,12 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.front.InFlightLimits;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -78,8 +78,7 @@ final class IoQueuesTest {
 
     @Test
     void allGrantedQueuesShowTheSameData() throws IOException {
-        byte[] block = new byte[512];
-        Arrays.fill(block, (byte) 7);
+        byte[] block = TestValues.filled(7, 512);
         assertEquals(0x1_0001, ask(admin, 2).result());
         assertEquals(0x1_0001, ask(admin, 4).result(), "the first answer stays");
 

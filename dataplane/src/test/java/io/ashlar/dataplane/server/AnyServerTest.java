@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -126,8 +127,7 @@ class AnyServerTest {
     @Test
     void aNameMeansTheVolumeThatHasItNow() throws Exception {
         cluster.createVolume("again", SIZE);
-        byte[] old = new byte[8192];
-        new Random(11).nextBytes(old);
+        byte[] old = TestValues.random(11, 8192);
         try (NbdClient holder = cluster.connect("server-1", "again");
                 NbdClient other = cluster.connect("server-2", "again")) {
             holder.write(0, old);
@@ -183,8 +183,7 @@ class AnyServerTest {
     @Test
     void theVolumeGoesOnElsewhereWhenItsHolderStops() throws Exception {
         cluster.createVolume("moving", SIZE);
-        byte[] data = new byte[100_000];
-        new Random(9).nextBytes(data);
+        byte[] data = TestValues.random(9, 100_000);
         try (NbdClient holder = cluster.connect("server-3", "moving");
                 NbdClient other = cluster.connect("server-1", "moving")) {
             other.write(12_345, data);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -24,7 +25,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,8 +76,7 @@ final class ClonesTest {
     void aCloneChangesAloneAndOutlivesItsParent() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, ClonesTest::useShards)) {
             cluster.createVolume("db", SIZE);
-            byte[] expected = new byte[SIZE];
-            new Random(5).nextBytes(expected);
+            byte[] expected = TestValues.random(5, SIZE);
             Arrays.fill(expected, 3 << 20, SIZE, (byte) 0);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 client.write(0, Arrays.copyOf(expected, 3 << 20));
@@ -87,8 +86,7 @@ final class ClonesTest {
             clone(cluster, "db", "monday", "test");
             try (NbdClient client = cluster.connect("server-2", "test")) {
                 assertArrayEquals(expected, client.read(0, SIZE));
-                byte[] change = new byte[9000];
-                Arrays.fill(change, (byte) 9);
+                byte[] change = TestValues.filled(9, 9000);
                 client.write(700, change); // both ends are unaligned
                 System.arraycopy(change, 0, expected, 700, change.length);
                 client.trim(1 << 20, 1 << 20);
@@ -150,8 +148,7 @@ final class ClonesTest {
         long allMirrors = 3L * size;
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.createVolume("db", size);
-            byte[] image = new byte[size];
-            new Random(6).nextBytes(image);
+            byte[] image = TestValues.random(6, size);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 client.write(0, image);
                 snapshot(cluster, "db", "monday");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,8 +34,7 @@ final class DamagedParentTest {
     @Test
     void aReadOfTheCloneRepairsItThoughTheScrubIsOff(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
-            byte[] block = new byte[Blocks.SIZE];
-            new Random(1).nextBytes(block);
+            byte[] block = TestValues.random(1, Blocks.SIZE);
             cloneAndDelete(cluster, block);
             cluster.stop(DAMAGED);
             ServerFiles.corrupt(cluster.device(DAMAGED).resolve("log"), block);

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
 import java.util.Set;
 import javax.management.JMException;
 import javax.management.MBeanServer;
@@ -46,8 +46,7 @@ final class DirectWritesTest {
                 Metrics metrics = cluster.metrics("server-3")) {
             metrics.export();
             cluster.createVolume("db", SIZE);
-            byte[] data = new byte[MIB];
-            new Random(1).nextBytes(data);
+            byte[] data = TestValues.random(1, MIB);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 for (int at = 0; at < SIZE; at += MIB) {
                     client.write(at, data);

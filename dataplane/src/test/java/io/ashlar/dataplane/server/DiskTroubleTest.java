@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.server.device.KnownDevices;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.model.DeviceState;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,12 +43,6 @@ class DiskTroubleTest {
         cluster.close();
     }
 
-    private static byte[] random(int seed, int length) {
-        byte[] bytes = new byte[length];
-        new Random(seed).nextBytes(bytes);
-        return bytes;
-    }
-
     /** Flips one bit of a block in the log of a server's device. */
     private static void rot(String server, byte[] content, int block) throws IOException {
         Path log = cluster.device(server).resolve("log");
@@ -68,7 +62,7 @@ class DiskTroubleTest {
     @Test
     void theScrubFindsRottenBlocksAndHasThemRepaired() throws Exception {
         cluster.createVolume("rotten", SIZE);
-        byte[] content = random(1, SIZE);
+        byte[] content = TestValues.random(1, SIZE);
         try (NbdClient client = cluster.connect("server-1", "rotten")) {
             client.write(0, content);
             client.flush();
@@ -129,7 +123,7 @@ class DiskTroubleTest {
     @Test
     void aDeviceThatFailsTakesItsMirrorsOutAndNothingElse() throws Exception {
         cluster.createVolume("lives", SIZE);
-        byte[] content = random(2, SIZE);
+        byte[] content = TestValues.random(2, SIZE);
         try (NbdClient client = cluster.connect("server-3", "lives")) {
             client.write(0, content);
             client.flush();
@@ -138,7 +132,7 @@ class DiskTroubleTest {
             long start = System.nanoTime();
             closeFilesOf(cluster.deviceRow("server-3").id().toString());
             client.trim(1 << 20, Blocks.SIZE);
-            byte[] changed = random(3, 1 << 20);
+            byte[] changed = TestValues.random(3, 1 << 20);
             client.write(1 << 20, changed);
             client.flush();
             long stalled = (System.nanoTime() - start) / 1_000_000;
@@ -170,7 +164,7 @@ class DiskTroubleTest {
     @Test
     void aDeviceWhoseDiskIsMountedLateJoinsTheOthers() throws Exception {
         cluster.createVolume("late", SIZE);
-        byte[] content = random(4, SIZE);
+        byte[] content = TestValues.random(4, SIZE);
         Path device = cluster.device("server-2");
         Path disk = device.resolveSibling("disk");
         try (NbdClient client = cluster.connect("server-1", "late")) {
@@ -186,8 +180,8 @@ class DiskTroubleTest {
 
             cluster.start("server-2");
             assertEquals(DeviceState.FAILED, cluster.deviceRow("server-2").state());
-            client.write(0, random(5, 1 << 20));
-            System.arraycopy(random(5, 1 << 20), 0, content, 0, 1 << 20);
+            client.write(0, TestValues.random(5, 1 << 20));
+            System.arraycopy(TestValues.random(5, 1 << 20), 0, content, 0, 1 << 20);
             client.flush();
             assertEquals(2, cluster.inSync("late"));
 

@@ -10,6 +10,7 @@ import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -43,16 +43,9 @@ class EncryptedVolumeTest {
     private MasterKeys others = MasterKeys.NONE;
 
     @BeforeEach
-    void makeKeys() throws IOException {
-        keys = keys("ours", "a 0123456789abcdef");
-        others = keys("others", "a fedcba9876543210");
-    }
-
-    private MasterKeys keys(String name, String line) throws IOException {
-        Path file = directory.resolve(name);
-        Files.writeString(file, line + line.substring(2).repeat(3));
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        return MasterKeys.open(file);
+    void makeKeys() {
+        keys = TestValues.masterKeys(directory.resolve("ours"), "0123456789abcdef".repeat(4));
+        others = TestValues.masterKeys(directory.resolve("others"), "fedcba9876543210".repeat(4));
     }
 
     private void useKeys(ServerSetup server) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.LoopDisk;
+import io.ashlar.dataplane.TestValues;
 import java.io.Closeable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +39,7 @@ final class FrozenDiskTest {
                 TestCluster cluster = new TestCluster(directory)) {
             cluster.createVolume("db", VOLUME_BYTES);
             try (NbdClient client = cluster.connect(AT, "db")) {
-                byte[] block = new byte[bytes];
-                Arrays.fill(block, (byte) 1);
+                byte[] block = TestValues.filled(1, bytes);
                 for (long i = 0; i < WRITES; i++) {
                     client.write(i * bytes % VOLUME_BYTES, block);
                 }

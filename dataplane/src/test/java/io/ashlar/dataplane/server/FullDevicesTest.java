@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -49,12 +49,6 @@ class FullDevicesTest {
         server.leaseFollowDelay = Duration.ZERO;
     }
 
-    private static byte[] random(int seed, int length) {
-        byte[] bytes = new byte[length];
-        new Random(seed).nextBytes(bytes);
-        return bytes;
-    }
-
     /** False if there is no space for it; any other error ends the test. */
     private static boolean written(NbdClient client, long offset, byte[] data) throws IOException {
         try {
@@ -76,7 +70,7 @@ class FullDevicesTest {
     private static int fillUpTo(NbdClient client, int from, long end) throws IOException {
         int at = from;
         for (int piece = MIB; piece >= 4096; piece /= 4) {
-            while (at + piece <= end && written(client, at, random(at, piece))) {
+            while (at + piece <= end && written(client, at, TestValues.random(at, piece))) {
                 at += piece;
             }
         }
@@ -85,7 +79,7 @@ class FullDevicesTest {
 
     @Test
     void aVolumeOnFullDevicesGetsNoSpaceAndSuffersNothingElse() throws Exception {
-        byte[] content = random(1, SMALL / 2);
+        byte[] content = TestValues.random(1, SMALL / 2);
         try (NbdClient holder = cluster.connect("server-1", "small");
                 NbdClient other = cluster.connect("server-2", "small");
                 NbdClient ballast = cluster.connect("server-3", "ballast")) {
@@ -103,7 +97,7 @@ class FullDevicesTest {
             Await.until(
                     "what was trimmed is there again",
                     30,
-                    () -> written(other, 0, random(1, 4096)));
+                    () -> written(other, 0, TestValues.random(1, 4096)));
             assertEquals(epoch, cluster.epoch("small"));
             Await.until("three are in sync", 30, () -> cluster.inSync("small") == 3);
 

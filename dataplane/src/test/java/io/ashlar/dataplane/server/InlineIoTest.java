@@ -3,9 +3,9 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.dataplane.TestValues;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -27,8 +27,7 @@ final class InlineIoTest {
         try (TestCluster cluster =
                 new TestCluster(directory, server -> server.inlineIo = enabled)) {
             cluster.createVolume("db", 1 << 20);
-            byte[] data = new byte[4096];
-            new Random(1).nextBytes(data);
+            byte[] data = TestValues.random(1, 4096);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 client.write(0, data);
                 assertArrayEquals(data, client.read(0, data.length));

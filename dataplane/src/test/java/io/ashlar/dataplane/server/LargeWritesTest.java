@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ashlar.dataplane.TestValues;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,8 +28,7 @@ class LargeWritesTest {
         assumeTrue(
                 Set.of("ext4", "xfs").contains(Files.getFileStore(directory).type()),
                 "a file system with direct I/O");
-        byte[] data = new byte[MIB];
-        new Random(1).nextBytes(data);
+        byte[] data = TestValues.random(1, MIB);
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.createVolume("v", 8 * MIB);
             try (NbdClient client = cluster.connect("server-1", "v")) {

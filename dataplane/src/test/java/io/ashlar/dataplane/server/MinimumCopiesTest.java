@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -35,9 +36,7 @@ final class MinimumCopiesTest {
     @TempDir private Path directory;
 
     private static byte[] block(int value) {
-        byte[] block = new byte[BLOCK];
-        Arrays.fill(block, (byte) value);
-        return block;
+        return TestValues.filled(value, BLOCK);
     }
 
     private static void require(TestCluster cluster, int copies) {

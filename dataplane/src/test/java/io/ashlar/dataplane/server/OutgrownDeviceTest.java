@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -108,8 +108,6 @@ class OutgrownDeviceTest {
     }
 
     private static byte[] data(int extent, int at) {
-        byte[] bytes = new byte[MIB];
-        new Random(100L * extent + at).nextBytes(bytes);
-        return bytes;
+        return TestValues.random(100L * extent + at, MIB);
     }
 }

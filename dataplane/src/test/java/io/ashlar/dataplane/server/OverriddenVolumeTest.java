@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -40,8 +40,8 @@ class OverriddenVolumeTest {
 
     @Test
     void goesOnWithTheOlderMirrorAndBringsTheLostOneToIt() throws Exception {
-        byte[] old = bytes(1);
-        byte[] recent = bytes(2);
+        byte[] old = TestValues.random(1, 1 << 20);
+        byte[] recent = TestValues.random(2, 1 << 20);
         try (TestCluster cluster = new TestCluster(directory);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster.createVolume("v", 8 << 20);
@@ -81,12 +81,6 @@ class OverriddenVolumeTest {
                 assertArrayEquals(old, client.read(0, old.length));
             }
         }
-    }
-
-    private static byte[] bytes(long seed) {
-        byte[] bytes = new byte[1 << 20];
-        new Random(seed).nextBytes(bytes);
-        return bytes;
     }
 
     /** Clients may be refused while no server can serve the volume. */

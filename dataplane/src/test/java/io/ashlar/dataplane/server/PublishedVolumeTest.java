@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumeView;
@@ -26,18 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PublishedVolumeTest {
 
-    private static final byte[] OLD = bytes(1);
-    private static final byte[] NEW = bytes(2);
+    private static final byte[] OLD = TestValues.filled(1, 4096);
+    private static final byte[] NEW = TestValues.filled(2, 4096);
 
     private static final int EPERM = 1;
 
     @TempDir private Path directory;
-
-    private static byte[] bytes(int value) {
-        byte[] bytes = new byte[4096];
-        java.util.Arrays.fill(bytes, (byte) value);
-        return bytes;
-    }
 
     /** Publishes the volume to a node, and returns the export name for its clients. */
     private static String publish(TestCluster cluster, String node) {

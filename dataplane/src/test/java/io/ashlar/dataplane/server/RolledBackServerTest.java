@@ -12,6 +12,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -27,7 +28,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -225,9 +225,7 @@ final class RolledBackServerTest {
     }
 
     private static byte[] block(int value) {
-        byte[] bytes = new byte[4096];
-        Arrays.fill(bytes, (byte) value);
-        return bytes;
+        return TestValues.filled(value, 4096);
     }
 
     private VolumeView view() {

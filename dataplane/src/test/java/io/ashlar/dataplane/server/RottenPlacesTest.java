@@ -13,6 +13,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.store.log.Damage;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.api.Answer;
@@ -35,7 +36,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -154,9 +154,7 @@ class RottenPlacesTest {
     }
 
     private static byte[] bytes(Damage damage, int seed, int length) {
-        byte[] bytes = new byte[length];
-        new Random(damage.name().hashCode() * 1000L + seed).nextBytes(bytes);
-        return bytes;
+        return TestValues.random(damage.name().hashCode() * 1000L + seed, length);
     }
 
     private static byte[] expected(Damage damage, int page, int length) {

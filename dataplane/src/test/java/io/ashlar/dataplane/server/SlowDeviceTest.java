@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import com.codahale.metrics.Counter;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -105,8 +105,7 @@ final class SlowDeviceTest {
             Await.until("the unused device is probed", 60, () -> diskReads.get() > 0);
 
             try (NbdClient client = cluster.connect("server-1", "db")) {
-                byte[] data = new byte[BYTES];
-                Arrays.fill(data, (byte) 1);
+                byte[] data = TestValues.filled(1, BYTES);
                 client.write(0, data);
                 Await.until(
                         "reads are remote",

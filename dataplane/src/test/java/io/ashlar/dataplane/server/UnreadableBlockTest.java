@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -21,7 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,8 +52,7 @@ final class UnreadableBlockTest {
             MirrorId mirror = view.extents().getLast().mirrors().getFirst();
             String source = Objects.requireNonNull(view.locations().get(mirror)).server().name();
             String target = source.equals("server-1") ? "server-2" : "server-1";
-            byte[] block = new byte[Blocks.SIZE];
-            new Random(1).nextBytes(block);
+            byte[] block = TestValues.random(1, Blocks.SIZE);
             try (NbdClient client = cluster.connect(source, "db")) {
                 client.write(BAD, block);
                 client.flush();
@@ -110,8 +109,7 @@ final class UnreadableBlockTest {
                     assertInstanceOf(Answer.Volume.class, cluster.client().submit(create)).view();
             MirrorId mirror = view.extents().getLast().mirrors().getFirst();
             String server = Objects.requireNonNull(view.locations().get(mirror)).server().name();
-            byte[] block = new byte[Blocks.SIZE];
-            new Random(1).nextBytes(block);
+            byte[] block = TestValues.random(1, Blocks.SIZE);
             String inVolume = "4KiB at offset " + BAD;
             String inSnapshot = inVolume + " of its snapshot with";
             try (NbdClient client = cluster.connect(server, "db")) {

@@ -9,6 +9,7 @@ import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.dataplane.loop.Transport;
@@ -25,11 +26,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +53,8 @@ final class CutOffTest implements ControlPlane {
 
     @TempDir private static Path directory;
 
-    private final MasterKeys keys = keys();
+    private final MasterKeys keys =
+            TestValues.masterKeys(directory.resolve("keys"), "01".repeat(32));
     private Optional<EarlierVersion> earlier = Optional.empty();
     private final List<Integer> dialled = new CopyOnWriteArrayList<>();
     private final EventLoopGroup loops = Transport.best().loops(1);
@@ -77,16 +75,6 @@ final class CutOffTest implements ControlPlane {
     private Optional<WrappedKey> key = Optional.empty();
     private long epoch;
     private long released;
-
-    private static MasterKeys keys() {
-        try {
-            Path file = Files.writeString(directory.resolve("keys"), "a " + "01".repeat(32));
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-            return MasterKeys.open(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 
     @AfterEach
     void stop() {

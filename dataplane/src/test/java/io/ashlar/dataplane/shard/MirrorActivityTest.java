@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.shard;
 
+import static io.ashlar.dataplane.TestValues.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,12 +8,11 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
@@ -39,11 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks which requests to a mirror make its volume count as busy on the mirror's server. */
 final class MirrorActivityTest {
 
-    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final MirrorId MIRROR = new MirrorId(4);
     private static final BlockRange BLOCK = new BlockRange(0, 1);
-    private static final MirrorLabel LABEL =
-            new MirrorLabel(CLUSTER, new VolumeId(2), "v", 1 << 20, new ExtentId(3), 0, 256);
+    private static final MirrorLabel LABEL = TestValues.label(new VolumeId(2), 3);
     private static final MirrorRequest WRITE =
             new MirrorRequest.Write(
                     new JournalRecord.Write(new Position(1, 1), new Change.Zero(BLOCK, true), 0));

@@ -8,6 +8,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.lease.CopyShare;
 import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.message.Timing;
@@ -39,15 +40,7 @@ final class OneMirrorVolume {
         MirrorId mirror = new MirrorId(1);
         ExtentRow extent = ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(mirror));
         Lease lease = new Lease(epoch, Optional.of(new Holder(new ServerId("here"), 7)));
-        VolumeRow volume =
-                new VolumeRow(
-                        extent.volume(),
-                        "v",
-                        1 << 20,
-                        1 << 20,
-                        List.of(extent.id()),
-                        policy,
-                        lease);
+        VolumeRow volume = TestValues.volume(extent, 1 << 20, policy).withLease(lease);
         LocationRow location =
                 new LocationRow(mirror, extent.id(), OTHER, new DeviceId(new UUID(3, 4)));
         HostPort nowhere = new HostPort("127.0.0.1", 1);
@@ -59,7 +52,7 @@ final class OneMirrorVolume {
 
     /** Returns the server that coordinates it. */
     static Local local(Timing timing, MasterKeys keys) {
-        ClusterId cluster = new ClusterId(new UUID(1, 2));
+        ClusterId cluster = TestValues.CLUSTER;
         return new Local(cluster, new ServerId("here"), 7, timing, new CopyShare(1 << 30), keys);
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nvme.auth;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.nvme.HostPdus;
 import io.ashlar.dataplane.nvme.protocol.Authentication;
 import java.io.ByteArrayOutputStream;
@@ -45,8 +46,7 @@ public final class ChapHost {
     }
 
     public static String secret(int transform, int length, long seed) {
-        byte[] bytes = new byte[length];
-        new Random(seed).nextBytes(bytes);
+        byte[] bytes = TestValues.random(seed, length);
         CRC32 crc = new CRC32();
         crc.update(bytes);
         byte[] all = buffer(length + 4).put(bytes).putInt((int) crc.getValue()).array();

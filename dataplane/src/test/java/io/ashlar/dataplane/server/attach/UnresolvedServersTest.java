@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.server.attach;
 
+import static io.ashlar.dataplane.TestValues.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
@@ -21,15 +21,12 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Checks what discovery lists while the names of servers cannot be resolved. */
 final class UnresolvedServersTest {
-
-    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
 
     /** A malformed literal fails to resolve without a query to a name server. */
     private static final String UNRESOLVED = "[unresolved";

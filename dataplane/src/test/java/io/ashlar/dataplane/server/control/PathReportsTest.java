@@ -1,12 +1,12 @@
 package io.ashlar.dataplane.server.control;
 
+import static io.ashlar.dataplane.TestValues.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 /** The reports of one server, and what a leader learns from them. */
 class PathReportsTest {
 
-    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final Holder SELF = new Holder(new ServerId("s1"), 7);
 
     private final Catalog catalog = new Catalog(CLUSTER);

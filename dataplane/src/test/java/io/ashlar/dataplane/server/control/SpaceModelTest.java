@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server.control;
 
+import static io.ashlar.dataplane.TestValues.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,7 +10,6 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.KnownIds;
@@ -17,6 +17,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
@@ -44,7 +45,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
@@ -72,7 +72,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class SpaceModelTest {
 
-    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final int MIRRORS = 2;
     private static final int EXTENT_BLOCKS = 512;
     private static final int BLOCKS = 2 * EXTENT_BLOCKS;
@@ -276,8 +275,7 @@ class SpaceModelTest {
         int extent = random.nextInt(BLOCKS / EXTENT_BLOCKS);
         int count = 1 + random.nextInt(120);
         BlockRange range = new BlockRange(random.nextInt(EXTENT_BLOCKS - count + 1), count);
-        byte[] bytes = new byte[count * Blocks.SIZE];
-        Arrays.fill(bytes, (byte) 1);
+        byte[] bytes = TestValues.filled(1, count * Blocks.SIZE);
         append(
                 volume.volume,
                 extent,

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server.device;
 
+import static io.ashlar.dataplane.TestValues.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -11,7 +12,6 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.LogOptions;
@@ -39,8 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  * editing the record in the server's directory.
  */
 class MissingDeviceTest {
-
-    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
 
     @TempDir private Path directory;
     private Path device;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.KnownIds;
@@ -13,6 +12,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.server.control.Notices;
 import io.ashlar.dataplane.shard.HostedMirror;
 import io.ashlar.dataplane.store.Lineage;
@@ -139,8 +139,7 @@ final class GarbageCollectionTest {
 
     private static HostedMirror mirror(long id, VolumeId volume, Lineage lineage) {
         MirrorLabel label =
-                new MirrorLabel(
-                        new ClusterId(new UUID(1, 2)), volume, "v", 4096, new ExtentId(id), 0, 1);
+                new MirrorLabel(TestValues.CLUSTER, volume, "v", 4096, new ExtentId(id), 0, 1);
         return new HostedMirror(
                 new MirrorId(id),
                 DEVICE,

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server.recovery;
 
+import static io.ashlar.dataplane.TestValues.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.server.ScriptedClient;
@@ -37,8 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
  * leader.
  */
 final class MirrorRollbackCheckTest {
-
-    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
 
     private final Notices notices = new Notices();
     private final List<Query> queries = new ArrayList<>();

@@ -14,6 +14,7 @@ import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
@@ -235,8 +236,7 @@ class CompressionTest {
         int pages = fill(page -> Samples.compressible(page, PAGE)) - 2;
         ForgetfulDisk other = new ForgetfulDisk();
         BenchDevice target = formatted(other, 64);
-        BlockSet stale = new BlockSet();
-        stale.add(Samples.range(0, pages * PAGE));
+        BlockSet stale = TestValues.blocks(Samples.range(0, pages * PAGE));
         target.settle(
                 Samples.M1,
                 new StoreRequest.Append(
@@ -368,8 +368,7 @@ class CompressionTest {
         for (int block = pages * PAGE; device.roomBytes() > 0; block += 8) {
             write(block, Samples.payload(block, 8));
         }
-        BlockSet stale = new BlockSet();
-        stale.add(Samples.range(0, 10 * PAGE));
+        BlockSet stale = TestValues.blocks(Samples.range(0, 10 * PAGE));
         device.settle(
                 Samples.M1,
                 new StoreRequest.Append(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.block.BlockSet;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
@@ -44,8 +45,7 @@ class GoldenFormatTest {
         device.settle(Samples.M1, new StoreRequest.Persist(STANDING));
         device.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
         device.settle(Samples.M1, Samples.zero(1, 2, Samples.range(300, 2), true));
-        BlockSet stale = new BlockSet();
-        stale.add(Samples.range(3, 4));
+        BlockSet stale = TestValues.blocks(Samples.range(3, 4));
         device.settle(
                 Samples.M1,
                 new StoreRequest.Append(new JournalRecord.ResyncStart(new Position(2, 9), stale)));
@@ -79,9 +79,7 @@ class GoldenFormatTest {
         BenchDevice device =
                 new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-2"), () -> 1));
         StoredMirror mirror = device.recovered().getFirst();
-        BlockSet stale = new BlockSet();
-        stale.add(Samples.range(3, 1));
-        stale.add(Samples.range(6, 1));
+        BlockSet stale = TestValues.blocks(Samples.range(3, 1), Samples.range(6, 1));
         assertEquals(STANDING, mirror.standing());
         assertEquals(new Position(2, 10), mirror.last());
         assertEquals(stale, mirror.stale());

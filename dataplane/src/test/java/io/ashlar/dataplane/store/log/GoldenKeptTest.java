@@ -11,6 +11,7 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
@@ -40,7 +41,8 @@ class GoldenKeptTest {
 
     private static final int SEGMENT = 40 << 10;
     private static final JournalRecord.ResyncStart RESYNC =
-            new JournalRecord.ResyncStart(new Position(2, 9), set(Samples.range(3, 4)));
+            new JournalRecord.ResyncStart(
+                    new Position(2, 9), TestValues.blocks(Samples.range(3, 4)));
 
     /** The later changes. Those above the floor form the tail. */
     private static final List<JournalRecord.Write> CHANGES =
@@ -64,12 +66,6 @@ class GoldenKeptTest {
 
     private static JournalRecord.Write change(long seq, Change change) {
         return new JournalRecord.Write(new Position(2, seq), change, 11);
-    }
-
-    private static BlockSet set(BlockRange range) {
-        BlockSet set = new BlockSet();
-        set.add(range);
-        return set;
     }
 
     private static ForgetfulDisk written() throws IOException {
@@ -136,7 +132,7 @@ class GoldenKeptTest {
                 new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
         StoredMirror mirror = device.recovered().getFirst();
         assertEquals(new Position(2, 15), mirror.last());
-        assertEquals(set(Samples.range(6, 1)), mirror.stale());
+        assertEquals(TestValues.blocks(Samples.range(6, 1)), mirror.stale());
         assertEquals(true, mirror.standing().suspect(), "a sync had failed");
 
         assertEquals(Samples.payload(10, 2).slice(0, 1), read(device, 3));
@@ -161,7 +157,7 @@ class GoldenKeptTest {
                         device.settle(Samples.M1, new StoreRequest.Survey(Samples.range(0, 600))));
         assertArrayEquals(kinds, survey.kinds());
 
-        BlockSet changed = set(Samples.range(300, 2));
+        BlockSet changed = TestValues.blocks(Samples.range(300, 2));
         for (long block : new long[] {4, 5, 258, 511}) {
             changed.add(Samples.range(block, 1));
         }

@@ -10,6 +10,7 @@ import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
@@ -67,8 +68,7 @@ class GoldenSnapshotsTest {
         parts.append(snapshot(cut(8, 1, 5)));
         parts.append(PendingRecord.keep(parts.mirror.row.owner(), List.of(FIRST)));
 
-        BlockSet stale = new BlockSet();
-        stale.add(Samples.range(5, 2));
+        BlockSet stale = TestValues.blocks(Samples.range(5, 2));
         parts.append(
                 new JournalRecord.ResyncStart(
                         new Position(2, 9), stale, List.of(FIRST, ELSEWHERE)));

@@ -24,6 +24,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
@@ -116,8 +117,7 @@ class LogStoreTest {
         client.done(M1, write(1, 1, 10, payload(1, 3)));
         client.done(M1, zero(1, 2, range(11, 1), true));
         reopen();
-        BlockSet changed = new BlockSet();
-        changed.add(range(11, 1));
+        BlockSet changed = TestValues.blocks(range(11, 1));
         assertEquals(
                 new StoreAnswer.Changed(changed), client.ask(M1, new StoreRequest.ListChanged(1)));
         StoreAnswer.Kinds kinds =
@@ -132,8 +132,7 @@ class LogStoreTest {
     @Test
     void aCopiedPageTakesOverContentAndSeqsAsTheyAre() {
         client.done(M1, write(1, 1, 300, payload(1, 3)));
-        BlockSet stale = new BlockSet();
-        stale.add(range(300, 4));
+        BlockSet stale = TestValues.blocks(range(300, 4));
         client.done(M1, append(new JournalRecord.ResyncStart(new Position(2, 50), stale)));
         PageImage image =
                 new PageImage(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -93,10 +94,11 @@ final class MapIndexTest {
         reopen();
         long fetches = device.device().cache.fetches();
         StoreAnswer answer = device.settle(Samples.M1, new StoreRequest.ListChanged(before));
-        BlockSet changed = new BlockSet();
-        changed.add(Samples.range(9, 1));
-        changed.add(Samples.range(130 * 256 + 3, 1));
-        changed.add(Samples.range(290 * 256 + 4, 1));
+        BlockSet changed =
+                TestValues.blocks(
+                        Samples.range(9, 1),
+                        Samples.range(130 * 256 + 3, 1),
+                        Samples.range(290 * 256 + 4, 1));
         assertEquals(new StoreAnswer.Changed(changed), answer);
         long read = device.device().cache.fetches() - fetches;
         assertTrue(read <= 6, read + " pages and parts of the index read");

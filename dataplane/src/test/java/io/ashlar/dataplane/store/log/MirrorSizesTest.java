@@ -12,6 +12,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
@@ -19,7 +20,6 @@ import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -57,8 +57,7 @@ class MirrorSizesTest {
                                         0,
                                         512)));
                 for (int seq = 1; seq <= 2; seq++) {
-                    byte[] bytes = new byte[100 * Blocks.SIZE];
-                    Arrays.fill(bytes, (byte) seq);
+                    byte[] bytes = TestValues.filled(seq, 100 * Blocks.SIZE);
                     append(store, mirror, seq, new Change.Data(written, Payload.of(bytes)));
                 }
             }

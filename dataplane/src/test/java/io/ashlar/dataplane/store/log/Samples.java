@@ -8,6 +8,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
@@ -26,7 +27,7 @@ import java.util.UUID;
 /** Test values that the store's tests share. */
 public final class Samples {
 
-    static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
+    static final ClusterId CLUSTER = TestValues.CLUSTER;
     static final DeviceId DEVICE = new DeviceId(new UUID(3, 4));
     static final MirrorId M1 = new MirrorId(1);
     static final MirrorId M2 = new MirrorId(2);
@@ -51,8 +52,7 @@ public final class Samples {
 
     /** Returns blocks of pseudo-random bytes for a seed. */
     static Payload payload(long seed, int blocks) {
-        byte[] bytes = new byte[blocks << Blocks.SHIFT];
-        new Random(seed).nextBytes(bytes);
+        byte[] bytes = TestValues.random(seed, blocks << Blocks.SHIFT);
         return Payload.of(bytes);
     }
 

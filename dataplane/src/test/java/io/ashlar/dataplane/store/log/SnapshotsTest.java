@@ -20,6 +20,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
@@ -176,8 +177,7 @@ class SnapshotsTest {
         client.done(M1, write(1, 1, 10, payload(1, 1)));
         Cut one = new Cut(new SnapshotId(3), new Position(1, 4));
         Cut two = new Cut(new SnapshotId(4), new Position(2, 6));
-        BlockSet stale = new BlockSet();
-        stale.add(range(10, 2));
+        BlockSet stale = TestValues.blocks(range(10, 2));
         client.done(
                 M1,
                 new StoreRequest.Append(
@@ -215,8 +215,7 @@ class SnapshotsTest {
     void aResyncEndsSnapshotsThatWereDeletedWhileTheMirrorWasAway() {
         client.done(M1, write(1, 1, 10, payload(1, 2)));
         cut(7, 2);
-        BlockSet stale = new BlockSet();
-        stale.add(range(10, 2));
+        BlockSet stale = TestValues.blocks(range(10, 2));
         JournalRecord start = new JournalRecord.ResyncStart(new Position(2, 8), stale);
         client.done(M1, new StoreRequest.Append(start));
         assertEquals(List.of(), cuts());

@@ -14,6 +14,7 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
@@ -123,8 +124,7 @@ final class SpaceAdmissionTest {
 
     private void startResync(BlockRange missed) {
         Position start = new Position(1, seqs.getOrDefault(M2, 0L));
-        BlockSet stale = new BlockSet();
-        stale.add(missed);
+        BlockSet stale = TestValues.blocks(missed);
         done(M2, new StoreRequest.Append(new JournalRecord.ResyncStart(start, stale)));
     }
 

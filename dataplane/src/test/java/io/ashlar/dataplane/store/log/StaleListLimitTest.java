@@ -9,6 +9,7 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
@@ -53,8 +54,7 @@ final class StaleListLimitTest {
 
     private boolean starts(int mirror, int blocks) {
         assertTrue(accepts(mirror, new StoreRequest.Create(Samples.label(mirror, EXTENT_BLOCKS))));
-        BlockSet stale = new BlockSet();
-        stale.add(new BlockRange(0, blocks));
+        BlockSet stale = TestValues.blocks(new BlockRange(0, blocks));
         return accepts(
                 mirror,
                 new StoreRequest.Append(new JournalRecord.ResyncStart(new Position(1, 9), stale)));
