@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -25,13 +23,12 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoredMirror;
-import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.dataplane.store.log.Samples;
 import io.ashlar.dataplane.volume.VolumeActivity;
 import io.netty.channel.EventLoopGroup;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,8 +66,7 @@ final class MirrorActivityTest {
     }
 
     private boolean hasBusyNeighbour(String volume, MirrorRequest request) throws Exception {
-        DeviceFormat.format(
-                directory, new DeviceId(new UUID(3, 4)), CLUSTER, ByteSize.parse("32MiB"));
+        Samples.format(directory, "32MiB");
         EventLoopGroup loops = Transport.best().loops(1);
         try (LogStore device = LogStore.open(directory, CLUSTER)) {
             Devices devices = new Devices(List.of(device));

@@ -6,17 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.dataplane.server.control.Notices;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
-import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.dataplane.store.log.Samples;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
@@ -26,7 +24,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,8 +41,7 @@ final class MirrorRollbackCheckTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        DeviceFormat.format(
-                directory, new DeviceId(new UUID(3, 4)), CLUSTER, ByteSize.parse("32MiB"));
+        Samples.format(directory, "32MiB");
         device = LogStore.open(directory, CLUSTER);
     }
 

@@ -21,12 +21,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A single-threaded device for tests. The test decides when a sync completes. */
-final class BenchDevice implements IoTaskRunner {
+final class BenchDevice implements DeviceClient, IoTaskRunner {
 
     static final LogOptions OPTIONS = new LogOptions(8 << 10, 48 << 10, 96 << 10, 0, 6, 1);
 
     /** Options with zeroing ahead, and with so few map pages that writes wait for checkpoints. */
     static final LogOptions AHEAD = new LogOptions(8 << 10, 48 << 10, 96 << 10, 16 << 10, 3, 1);
+
+    /** Options with large buffers, and with enough map pages that few are evicted. */
+    static final LogOptions LARGE = new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1);
 
     /** Frees the off-heap memory of the tens of thousands of devices that tests abandon. */
     private static final Cleaner LEFT_BEHIND = Cleaner.create();
@@ -138,7 +141,8 @@ final class BenchDevice implements IoTaskRunner {
     }
 
     /** Submits a request, and runs the device until it replies. */
-    StoreAnswer settle(MirrorId mirror, StoreRequest request) {
+    @Override
+    public StoreAnswer settle(MirrorId mirror, StoreRequest request) {
         List<StoreAnswer> answers = ask(mirror, request);
         for (int i = 0; answers.isEmpty(); i++) {
             if (i > 10_000) {
@@ -207,7 +211,6 @@ final class BenchDevice implements IoTaskRunner {
 
     /** Opens a device with a fixed boot id and salt. */
     static BenchDevice firstBoot(DeviceFiles files, LogOptions options) throws IOException {
-        return new BenchDevice(
-                files, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5), options);
+        return new BenchDevice(files, Samples.environment("boot-1", () -> 5), options);
     }
 }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
-import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.Lender;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -40,9 +38,9 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
 
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("256MiB"));
+        Samples.format(directory, "256MiB");
         store = Samples.open(directory, this, LogOptions.DEFAULT);
-        new BlockingClient(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 512)));
+        new BlockingClient(store).create(Samples.M1, 1, 512);
     }
 
     @AfterEach
@@ -81,11 +79,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
 
     private StoreRequest blocks(int count) {
         seq++;
-        return Samples.write(
-                1,
-                seq,
-                new Change.Data(Samples.range(0, count), Samples.payload(seq, count)),
-                seq - 1);
+        return Samples.write(1, seq, Samples.data(0, Samples.payload(seq, count)), seq - 1);
     }
 
     /** Returns whether the reply ran on this thread. */
@@ -111,9 +105,8 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
     void onlySmallWritesRunOnTheLender() throws Exception {
         writeUntilItBorrows();
         assertEquals(
-                new StoreAnswer.Blocks(Samples.payload(seq, 1)),
-                new BlockingClient(store)
-                        .ask(Samples.M1, new StoreRequest.Read(Samples.range(0, 1))));
+                Samples.payload(seq, 1),
+                new BlockingClient(store).read(Samples.M1, Samples.range(0, 1)));
         assertFalse(doneHere(blocks(257)));
     }
 

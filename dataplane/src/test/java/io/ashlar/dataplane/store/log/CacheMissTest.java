@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -108,7 +107,7 @@ final class CacheMissTest {
     /** Writes the first block of each page of M1. The first pages are evicted afterwards. */
     @BeforeEach
     void fill() throws Exception {
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
+        Samples.format(directory, "32MiB");
         open();
         done(submit(M1, new StoreRequest.Create(Samples.label(1, PAGES * Blocks.PER_PAGE))));
         done(submit(M2, new StoreRequest.Create(Samples.label(2, Blocks.PER_PAGE))));
@@ -226,9 +225,7 @@ final class CacheMissTest {
     }
 
     private CompletableFuture<StoreAnswer> submit(MirrorId mirror, StoreRequest request) {
-        CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
-        store.submit(mirror, request, answer::complete);
-        return answer;
+        return new BlockingClient(store).submit(mirror, request);
     }
 
     private static StoreAnswer answer(CompletableFuture<StoreAnswer> request) throws Exception {

@@ -55,7 +55,7 @@ class CleanerChunksTest implements IoTaskRunner {
 
     private void write(int block) throws IOException {
         seq++;
-        Change change = new Change.Data(Samples.range(block, 1), Samples.payload(seq, 1));
+        Change change = Samples.data(block, Samples.payload(seq, 1));
         parts.append(Samples.write(1, seq, change, seq - 1).record());
     }
 

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
@@ -31,9 +30,7 @@ class CleanerTest {
         BenchDevice device =
                 BenchDevice.firstBoot(
                         disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, pagesInMemory, 1));
-        device.settle(
-                Samples.M1,
-                new StoreRequest.Create(Samples.label(1, (long) PAGES * Blocks.PER_PAGE)));
+        device.create(Samples.M1, 1, (long) PAGES * Blocks.PER_PAGE);
         return device;
     }
 
@@ -53,8 +50,7 @@ class CleanerTest {
         Random random = new Random(1);
         int changes = 6_000;
         for (int seq = 1; seq <= changes; seq++) {
-            assertInstanceOf(
-                    StoreAnswer.Done.class, device.settle(Samples.M1, overwrite(seq, random)));
+            device.done(Samples.M1, overwrite(seq, random));
             disk.forget();
         }
         long written = device.device().segments.nextGeneration() * SEGMENT;

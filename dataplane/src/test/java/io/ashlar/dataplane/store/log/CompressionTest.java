@@ -18,6 +18,7 @@ import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -62,7 +63,7 @@ class CompressionTest {
     private static BenchDevice formatted(ForgetfulDisk disk, int mebibytes) throws IOException {
         Samples.format(disk, (long) mebibytes * MIB, 2 * MIB);
         BenchDevice device = open(disk).compressing();
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, (long) PAGES * PAGE)));
+        device.create(Samples.M1, 1, (long) PAGES * PAGE);
         return device;
     }
 
@@ -71,26 +72,19 @@ class CompressionTest {
     }
 
     private void change(Change change) {
-        assertEquals(
-                new StoreAnswer.Done(),
-                device.settle(Samples.M1, Samples.write(1, seq + 1, change, seq)));
+        device.change(Samples.M1, seq + 1, change);
         seq++;
         disk.forget();
     }
 
     private void write(int first, Payload payload) {
-        change(new Change.Data(Samples.range(first, payload.blocks()), payload));
+        change(Samples.data(first, payload));
         System.arraycopy(payload.checksums(), 0, expected, first, payload.blocks());
-    }
-
-    private StoreAnswer read(int first, int count) {
-        return device.settle(Samples.M1, new StoreRequest.Read(Samples.range(first, count)));
     }
 
     private void assertContent(int pages) {
         for (int first = 0; first < pages * PAGE; first += PAGE) {
-            byte[] bytes =
-                    assertInstanceOf(StoreAnswer.Blocks.class, read(first, PAGE)).payload().bytes();
+            byte[] bytes = device.read(Samples.M1, Samples.range(first, PAGE)).bytes();
             assertArrayEquals(
                     Arrays.copyOfRange(expected, first, first + PAGE),
                     Payload.of(bytes).checksums());
@@ -157,8 +151,8 @@ class CompressionTest {
         device.pass(2 * IDLE);
         assertEquals(11, (double) liveBytes() / MIB, 0.3);
         assertEquals(
-                new StoreAnswer.Blocks(Samples.compressible(1, PAGE)),
-                device.settle(Samples.M1, new StoreRequest.ReadAsOf(cut, Samples.range(0, PAGE))));
+                Samples.compressible(1, PAGE),
+                device.readAsOf(Samples.M1, cut, Samples.range(0, PAGE)));
         assertContent(19);
     }
 
@@ -184,12 +178,10 @@ class CompressionTest {
         disk.flip("log", (firstPage().at(9) + 20) * 8);
         device.pass(1);
         assertArrayEquals(
-                new long[] {9}, assertInstanceOf(StoreAnswer.Corrupt.class, read(0, PAGE)).bad());
+                new long[] {9}, device.readDamaged(Samples.M1, Samples.range(0, PAGE)).bad());
         assertInstanceOf(
                 StoreAnswer.Corrupt.class, device.settle(Samples.M1, new StoreRequest.Verify(0)));
-        device.settle(
-                Samples.M1,
-                new StoreRequest.Append(new JournalRecord.Repair(9, 1, data.slice(9, 1))));
+        device.append(Samples.M1, new JournalRecord.Repair(9, 1, data.slice(9, 1)));
         assertContent(1);
     }
 
@@ -237,20 +229,14 @@ class CompressionTest {
         ForgetfulDisk other = new ForgetfulDisk();
         BenchDevice target = formatted(other, 64);
         BlockSet stale = TestValues.blocks(Samples.range(0, pages * PAGE));
-        target.settle(
-                Samples.M1,
-                new StoreRequest.Append(
-                        new JournalRecord.ResyncStart(new Position(1, seq), stale)));
+        target.append(Samples.M1, new JournalRecord.ResyncStart(new Position(1, seq), stale));
         List<List<StoreAnswer>> answers = new ArrayList<>();
         for (int page = 0; page < pages; page++) {
-            StoreAnswer.Image image =
-                    (StoreAnswer.Image)
-                            device.settle(
-                                    Samples.M1, new StoreRequest.ReadImage(page, stale.mask(page)));
+            PageImage image = device.image(Samples.M1, page, stale.mask(page));
             answers.add(
                     target.ask(
                             Samples.M1,
-                            new StoreRequest.Append(new JournalRecord.CopyPage(image.image()))));
+                            new StoreRequest.Append(new JournalRecord.CopyPage(image))));
         }
         target.pass(1);
         assertEquals(Set.of(List.of(new StoreAnswer.Done())), Set.copyOf(answers));
@@ -265,7 +251,7 @@ class CompressionTest {
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
             store.compress(_ -> true);
             BlockingClient client = new BlockingClient(store);
-            client.done(Samples.M1, new StoreRequest.Create(Samples.label(1, PAGE)));
+            client.create(Samples.M1, 1, PAGE);
             client.done(Samples.M1, Samples.write(1, 1, 0, data));
             long room = store.roomBytes();
             assertTimeoutPreemptively(
@@ -356,9 +342,7 @@ class CompressionTest {
         write(pages * PAGE, Samples.compressible(0, PAGE));
         List<StoreAnswer> held =
                 device.ask(Samples.M1, Samples.write(1, seq + 1, 0, Samples.payload(1, 1)));
-        assertEquals(
-                new StoreAnswer.Done(),
-                device.settle(Samples.M2, new StoreRequest.Create(Samples.label(2, 1))));
+        device.create(Samples.M2, 2, 1);
         assertEquals(List.of(), held);
     }
 
@@ -369,20 +353,10 @@ class CompressionTest {
             write(block, Samples.payload(block, 8));
         }
         BlockSet stale = TestValues.blocks(Samples.range(0, 10 * PAGE));
-        device.settle(
-                Samples.M1,
-                new StoreRequest.Append(
-                        new JournalRecord.ResyncStart(new Position(1, seq), stale)));
+        device.append(Samples.M1, new JournalRecord.ResyncStart(new Position(1, seq), stale));
         for (int page = 0; page < 10; page++) {
-            StoreAnswer.Image image =
-                    (StoreAnswer.Image)
-                            device.settle(
-                                    Samples.M1, new StoreRequest.ReadImage(page, stale.mask(page)));
-            assertEquals(
-                    new StoreAnswer.Done(),
-                    device.settle(
-                            Samples.M1,
-                            new StoreRequest.Append(new JournalRecord.CopyPage(image.image()))));
+            PageImage image = device.image(Samples.M1, page, stale.mask(page));
+            device.append(Samples.M1, new JournalRecord.CopyPage(image));
         }
         assertContent(pages);
     }

@@ -62,7 +62,7 @@ final class CrashCheck {
 
     static DeviceEnvironment environment(String bootId, long salt) {
         java.util.Random random = new java.util.Random(salt);
-        return new DeviceEnvironment(Samples.boot(bootId), random::nextLong);
+        return Samples.environment(bootId, random::nextLong);
     }
 
     private static Optional<String> absence(MirrorHistory history, int done) {

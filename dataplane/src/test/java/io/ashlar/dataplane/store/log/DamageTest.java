@@ -10,7 +10,6 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -50,17 +49,11 @@ class DamageTest {
         disk = new ForgetfulDisk();
         Samples.format(disk, 16L * SEGMENT, SEGMENT);
         BenchDevice device = open(disk);
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
+        device.create(Samples.M1, 5, 600);
         for (int seq = 1; seq <= 200; seq++) {
             int block = seq * 7 % PAGE_BLOCKS;
             content[block] = Samples.payload(seq, 1);
-            device.settle(
-                    Samples.M1,
-                    Samples.write(
-                            1,
-                            seq,
-                            new Change.Data(Samples.range(block, 1), content[block]),
-                            seq - 1));
+            device.change(Samples.M1, seq, Samples.data(block, content[block]));
             device.sync();
         }
         device.close();

@@ -48,7 +48,7 @@ class DamagedPlacesTest {
     void fill() throws IOException {
         Samples.format(disk, 16L * SEGMENT, SEGMENT);
         BenchDevice device = open();
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
+        device.create(Samples.M1, 5, 600);
         for (int seq = 1; seq <= CHANGES; seq++) {
             device.settle(Samples.M1, change(seq));
             device.sync();
@@ -65,7 +65,7 @@ class DamagedPlacesTest {
     }
 
     private static StoreRequest change(int seq) {
-        Change change = new Change.Data(Samples.range(blockOf(seq), 1), Samples.payload(seq, 1));
+        Change change = Samples.data(blockOf(seq), Samples.payload(seq, 1));
         return Samples.write(1, seq, change, seq - 5);
     }
 
@@ -144,9 +144,8 @@ class DamagedPlacesTest {
         assertTrue(last < CHANGES);
         assertContent(device, last);
         // New writes must survive a crash: recovery must not stop at the old damage again.
-        assertInstanceOf(StoreAnswer.Done.class, device.settle(Samples.M1, change(last + 1)));
-        assertInstanceOf(
-                StoreAnswer.Done.class, device.settle(Samples.M1, new StoreRequest.Sync()));
+        device.done(Samples.M1, change(last + 1));
+        device.done(Samples.M1, new StoreRequest.Sync());
         BenchDevice again = open();
         assertEquals(last + 1, again.recovered().getFirst().last().seq());
         assertContent(again, last + 1);
@@ -171,7 +170,7 @@ class DamagedPlacesTest {
         // The damage stays harmless after the segments are cleaned and reused.
         int last = 4 * CHANGES;
         for (int seq = CHANGES + 1; seq <= last; seq++) {
-            assertInstanceOf(StoreAnswer.Done.class, device.settle(Samples.M1, change(seq)));
+            device.done(Samples.M1, change(seq));
         }
         device.close();
         assertContent(open(), last);
@@ -208,9 +207,7 @@ class DamagedPlacesTest {
     }
 
     private static StoreAnswer.Corrupt readAll(BenchDevice device) {
-        return assertInstanceOf(
-                StoreAnswer.Corrupt.class,
-                device.settle(Samples.M1, new StoreRequest.Read(Samples.range(0, BLOCKS))));
+        return device.readDamaged(Samples.M1, Samples.range(0, BLOCKS));
     }
 
     private static void repair(BenchDevice device, StoreAnswer.Corrupt found) {
@@ -218,9 +215,7 @@ class DamagedPlacesTest {
             long block = found.bad()[i];
             Payload good = contentAfter(CHANGES, (int) block);
             JournalRecord record = new JournalRecord.Repair(block, found.seqs()[i], good);
-            assertInstanceOf(
-                    StoreAnswer.Done.class,
-                    device.settle(Samples.M1, new StoreRequest.Append(record)));
+            device.append(Samples.M1, record);
         }
     }
 
@@ -273,7 +268,7 @@ class DamagedPlacesTest {
             Payload payload = Samples.payload(seq, 1);
             Change change = new Change.Data(Samples.range(200 + seq % 100, 1), payload);
             StoreRequest append = Samples.write(1, seq, change, seq - 5);
-            assertInstanceOf(StoreAnswer.Done.class, device.settle(Samples.M1, append));
+            device.done(Samples.M1, append);
         }
         assertContent(device, CHANGES, found.bad());
         broken.set(false);
@@ -309,14 +304,14 @@ class DamagedPlacesTest {
         for (int seq = CHANGES + 1; seq <= CHANGES + 60; seq++) {
             Payload payload = Samples.payload(seq, 1);
             Change elsewhere = new Change.Data(Samples.range(512 + seq % 80, 1), payload);
-            device.settle(Samples.M1, Samples.write(1, seq, elsewhere, seq - 5));
+            device.done(Samples.M1, Samples.write(1, seq, elsewhere, seq - 5));
         }
         assertNotEquals(before, stored(device, damage));
         device.close();
         assertContent(open(), CHANGES);
     }
 
-    /** Returns the stored location of the map page or index part. #95a95edac - */
+    /** Returns the stored location of the map page or index part. */
     private static Object stored(BenchDevice device, Damage damage) {
         MapIndex index =
                 Objects.requireNonNull(device.device().mirrors.get(Samples.M1)).map.index();

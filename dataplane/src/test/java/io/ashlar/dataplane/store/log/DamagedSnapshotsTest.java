@@ -51,10 +51,10 @@ class DamagedSnapshotsTest {
     void fill() throws IOException {
         Samples.format(disk, 4L << 20, 256 << 10);
         open();
-        done(new StoreRequest.Create(Samples.label(5, 600)));
+        device.create(M1, 5, 600);
         change(REWRITTEN);
         change(KEPT);
-        done(write(1, ++seq, new Change.Snapshot(CUT.snapshot()), 2));
+        device.done(M1, write(1, ++seq, new Change.Snapshot(CUT.snapshot()), 2));
         change(REWRITTEN);
         while (mirror().versions.maps().getLast().index().get(0) == null) {
             change(300); // until a checkpoint has stored the maps
@@ -69,12 +69,8 @@ class DamagedSnapshotsTest {
 
     private void change(int block) {
         seq++;
-        done(write(1, seq, new Change.Data(range(block, 1), payload(seq, 1)), seq - 1));
+        device.change(M1, seq, Samples.data(block, payload(seq, 1)));
         device.sync();
-    }
-
-    private void done(StoreRequest request) {
-        assertEquals(new StoreAnswer.Done(), device.settle(M1, request));
     }
 
     private MirrorState mirror() {
@@ -119,7 +115,7 @@ class DamagedSnapshotsTest {
         assertArrayEquals(new long[] {REWRITTEN}, bad.bad());
         assertArrayEquals(new long[] {1}, bad.seqs());
 
-        done(new StoreRequest.Append(new JournalRecord.CopyPage(good)));
+        device.append(M1, new JournalRecord.CopyPage(good));
         assertInstanceOf(StoreAnswer.Verified.class, scrub());
         assertGoodAsOf(REWRITTEN, payload(1, 1));
     }
@@ -134,7 +130,7 @@ class DamagedSnapshotsTest {
         StoreAnswer.Corrupt bad = assertInstanceOf(StoreAnswer.Corrupt.class, scrub());
         assertArrayEquals(new long[] {REWRITTEN}, bad.bad());
 
-        done(new StoreRequest.Append(new JournalRecord.CopyPage(good)));
+        device.append(M1, new JournalRecord.CopyPage(good));
         assertInstanceOf(StoreAnswer.Verified.class, scrub());
         assertGoodAsOf(REWRITTEN, payload(1, 1));
     }
@@ -152,7 +148,7 @@ class DamagedSnapshotsTest {
         assertBadAsOf(REWRITTEN);
         assertGoodAsOf(KEPT, payload(2, 1));
         assertReads(payload(4, 1), REWRITTEN);
-        done(new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(100)));
+        device.done(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(100)));
         for (int i = 0; i < 10; i++) {
             device.flush();
         }
@@ -165,11 +161,10 @@ class DamagedSnapshotsTest {
         StoredPage page = Objects.requireNonNull(mirror().map.index().get(0));
         disk.flip("log", Math.max(page.at(), page.changesAt()) * Byte.SIZE);
         open();
-        StoreAnswer answer = device.settle(M1, new StoreRequest.Read(range(KEPT, 1)));
-        StoreAnswer.Corrupt lost = assertInstanceOf(StoreAnswer.Corrupt.class, answer);
+        StoreAnswer.Corrupt lost = device.readDamaged(M1, range(KEPT, 1));
         assertBadAsOf(KEPT);
         JournalRecord repair = new JournalRecord.Repair(KEPT, lost.seqs()[0], payload(2, 1));
-        done(new StoreRequest.Append(repair));
+        device.append(M1, repair);
         assertReads(payload(2, 1), KEPT);
         assertBadAsOf(KEPT);
         PageImage image =
@@ -179,15 +174,14 @@ class DamagedSnapshotsTest {
                         new long[] {2},
                         new byte[] {PageImage.DATA},
                         payload(2, 1));
-        done(new StoreRequest.Append(new JournalRecord.CopyPage(image)));
+        device.append(M1, new JournalRecord.CopyPage(image));
         assertGoodAsOf(KEPT, payload(2, 1));
     }
 
     private PageImage image(MirrorId mirror) {
         long[] mask = new long[Blocks.PER_PAGE / Long.SIZE];
         mask[0] = 1L << REWRITTEN | 1L << KEPT;
-        StoreAnswer answer = device.settle(mirror, new StoreRequest.ReadImage(0, mask));
-        return assertInstanceOf(StoreAnswer.Image.class, answer).image();
+        return device.image(mirror, 0, mask);
     }
 
     /**
@@ -196,14 +190,11 @@ class DamagedSnapshotsTest {
     private void assertCopies(byte kind) {
         PageImage image = image(M1);
         assertEquals(kind, image.kinds()[0]);
-        assertEquals(
-                new StoreAnswer.Done(),
-                device.settle(M2, new StoreRequest.Create(Samples.label(6, 600))));
+        device.create(M2, 6, 600);
         JournalRecord start =
                 new JournalRecord.ResyncStart(new Position(1, seq), new BlockSet(), List.of(CUT));
         for (JournalRecord record : List.of(start, new JournalRecord.CopyPage(image))) {
-            assertEquals(
-                    new StoreAnswer.Done(), device.settle(M2, new StoreRequest.Append(record)));
+            device.append(M2, record);
         }
         PageImage copy = image(M2);
         assertArrayEquals(image.kinds(), copy.kinds());
@@ -244,7 +235,7 @@ class DamagedSnapshotsTest {
         change(KEPT);
         assertEquals(List.of(damaged(KEPT, 0, 3)), device.knownDamage());
 
-        done(new StoreRequest.Drop());
+        device.done(M1, new StoreRequest.Drop());
         assertEquals(List.of(), device.knownDamage());
     }
 

@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
@@ -119,7 +118,7 @@ class DeviceFailureTest {
 
     @BeforeEach
     void format() {
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("64MiB"));
+        Samples.format(directory, "64MiB");
     }
 
     @Test
@@ -137,8 +136,7 @@ class DeviceFailureTest {
                     }
                 };
         try (LogStore store = open(hanging)) {
-            new BlockingClient(store)
-                    .done(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
+            new BlockingClient(store).create(Samples.M1, 1, 256);
             readOnly = true;
             store.submitPlugged(
                     Samples.M1,
@@ -160,7 +158,7 @@ class DeviceFailureTest {
     }
 
     private static void fill(BlockingClient client, MirrorId mirror) {
-        client.done(mirror, new StoreRequest.Create(Samples.label(mirror.value(), 1000)));
+        client.create(mirror, mirror.value(), 1000);
         client.done(mirror, Samples.write(1, 1, 3, Samples.payload(1, 1)));
         client.done(mirror, new StoreRequest.Sync());
     }
@@ -213,7 +211,7 @@ class DeviceFailureTest {
             StoreAnswer.Failed failed = client.failed(Samples.M1, read);
             assertEquals(ErrorCode.INVALID, failed.code());
             assertTrue(store.failure().isEmpty());
-            assertInstanceOf(StoreAnswer.Image.class, client.ask(Samples.M1, read));
+            assertInstanceOf(StoreAnswer.Image.class, client.settle(Samples.M1, read));
         }
     }
 
@@ -229,12 +227,8 @@ class DeviceFailureTest {
             assertEquals(ErrorCode.IO, client.failed(Samples.M1, new StoreRequest.Sync()).code());
         }
         try (LogStore again = open()) {
-            StoreAnswer.Blocks read =
-                    assertInstanceOf(
-                            StoreAnswer.Blocks.class,
-                            new BlockingClient(again)
-                                    .ask(Samples.M1, new StoreRequest.Read(Samples.range(3, 1))));
-            assertEquals(Samples.payload(1, 1), read.payload());
+            Payload read = new BlockingClient(again).read(Samples.M1, Samples.range(3, 1));
+            assertEquals(Samples.payload(1, 1), read);
         }
     }
 
@@ -243,10 +237,10 @@ class DeviceFailureTest {
     void aSyncThatFailsWhileTheDeviceIsOpenedMakesTheMirrorsSuspect() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         Samples.format(disk, 32L << 20, 1 << 20);
-        DeviceEnvironment same = new DeviceEnvironment(Samples.boot("boot-1"), () -> 5);
+        DeviceEnvironment same = Samples.environment("boot-1", () -> 5);
         BenchDevice killed = new BenchDevice(disk, same, OPTIONS);
-        killed.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
-        killed.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
+        killed.create(Samples.M1, 1, 256);
+        killed.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
 
         FaultyFiles.Fault once =
                 new FaultyFiles.Fault() {
@@ -329,16 +323,10 @@ class DeviceFailureTest {
         Samples.format(disk, 32L << 20, 1 << 20);
         BenchDevice device = BenchDevice.firstBoot(disk, OPTIONS);
         long pages = 3 * IncrementalJobs.PAGES;
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, pages * 256)));
-        device.settle(Samples.M2, new StoreRequest.Create(Samples.label(2, 256)));
+        device.create(Samples.M1, 1, pages * 256);
+        device.create(Samples.M2, 2, 256);
         for (int i = 0; i < pages; i++) {
-            device.settle(
-                    Samples.M1,
-                    Samples.write(
-                            1,
-                            i + 1,
-                            new Change.Data(Samples.range(i * 256L, 1), Samples.payload(i, 1)),
-                            i));
+            device.change(Samples.M1, i + 1, Samples.data(i * 256L, Samples.payload(i, 1)));
         }
         List<StoreAnswer> changed = device.ask(Samples.M1, new StoreRequest.ListChanged(10));
         assertEquals(List.of(), changed);
@@ -358,9 +346,7 @@ class DeviceFailureTest {
         StoreAnswer.Failed gone = assertInstanceOf(StoreAnswer.Failed.class, late.getFirst());
         assertEquals(ErrorCode.NOT_FOUND, gone.code());
         device.close();
-        device =
-                new BenchDevice(
-                        disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 6), OPTIONS);
+        device = new BenchDevice(disk, Samples.environment("boot-1", () -> 6), OPTIONS);
         long after = device.roomBytes();
         assertTrue(after >= before + pages * 4096, after + " after a drop, before " + before);
     }

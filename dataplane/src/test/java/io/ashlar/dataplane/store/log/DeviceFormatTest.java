@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,20 +46,13 @@ class DeviceFormatTest {
     }
 
     private static DeviceEnvironment environment() {
-        return new DeviceEnvironment(Samples.boot("boot-1"), () -> 5);
+        return Samples.environment("boot-1", () -> 5);
     }
 
     @Test
     void aSizeThatIsRefusedLeavesTheDirectoryFree(@TempDir Path directory) throws IOException {
         StorageException refused =
-                assertThrows(
-                        StorageException.class,
-                        () ->
-                                DeviceFormat.format(
-                                        directory,
-                                        Samples.DEVICE,
-                                        Samples.CLUSTER,
-                                        new ByteSize(1 << 20)));
+                assertThrows(StorageException.class, () -> Samples.format(directory, "1MiB"));
         assertEquals(ErrorCode.INVALID, refused.code());
         assertTrue(DeviceFormat.isVacant(directory));
     }
@@ -69,10 +60,10 @@ class DeviceFormatTest {
     /** A coordinator sends changes of up to 1 MiB, whatever the device's size. */
     @Test
     void theLongestChangeFitsIntoTheSmallestDevice(@TempDir Path directory) {
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("16MiB"));
+        Samples.format(directory, "16MiB");
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
             BlockingClient client = new BlockingClient(store);
-            client.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+            client.create(Samples.M1, 1, 1000);
             client.done(Samples.M1, Samples.write(1, 1, 0, Samples.payload(1, 256)));
         }
     }

@@ -8,7 +8,6 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,8 +86,7 @@ class DeviceResizeTest {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, new ByteSize(32 * MIB));
         int before;
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
-            new BlockingClient(store)
-                    .done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1 << 16)));
+            new BlockingClient(store).create(Samples.M1, 1, 1 << 16);
             before = fill(store, 0);
             assertRefused(ErrorCode.IN_USE, directory, 96 * MIB);
         }
@@ -116,9 +114,8 @@ class DeviceResizeTest {
     private static int fill(LogStore store, int first) {
         int next = first;
         for (; store.roomBytes() > MIB; next++) {
-            Change change =
-                    new Change.Data(Samples.range(next * 64L, 64), Samples.payload(next, 64));
-            new BlockingClient(store).done(Samples.M1, Samples.write(1, next + 1L, change, next));
+            Change change = Samples.data(next * 64L, Samples.payload(next, 64));
+            new BlockingClient(store).change(Samples.M1, next + 1L, change);
         }
         return next;
     }

@@ -90,7 +90,7 @@ final class DirectReadsTest {
                 BenchDevice.firstBoot(
                         new FaultyFiles(disk, new EmptyPageCache(_ -> reader)),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1));
-        device.settle(M1, new StoreRequest.Create(Samples.label(1, 16 << 8)));
+        device.create(M1, 1, 16 << 8);
         reads = device.fastPathReads(diskReads, (_, _, reply) -> reply.accept(REPEATED));
         write(10, payload(1, 2));
     }
@@ -102,9 +102,8 @@ final class DirectReadsTest {
 
     private void write(long first, Payload data) {
         seq++;
-        Change change = new Change.Data(range(first, data.blocks()), data);
-        assertEquals(
-                new StoreAnswer.Done(), device.settle(M1, Samples.write(1, seq, change, seq - 1)));
+        Change change = Samples.data(first, data);
+        device.change(M1, seq, change);
     }
 
     private CompletableFuture<StoreAnswer> read(int count) {
@@ -251,7 +250,7 @@ final class DirectReadsTest {
         BlockMap dropped = map();
         CompletableFuture<StoreAnswer> answer = read(2);
         device.settle(M1, new StoreRequest.Drop());
-        device.settle(M1, new StoreRequest.Create(Samples.label(1, 16 << 8)));
+        device.create(M1, 1, 16 << 8);
         device.pass(1);
         completeAll();
         runDeviceThread();

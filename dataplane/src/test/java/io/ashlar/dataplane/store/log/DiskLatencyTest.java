@@ -4,7 +4,6 @@ import static io.ashlar.dataplane.store.log.Samples.M1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
@@ -58,12 +57,12 @@ class DiskLatencyTest {
 
     @Test
     void readsAndSyncsAreReportedOnce(@TempDir Path directory) throws IOException {
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
+        Samples.format(directory, "32MiB");
         try (LogStore store =
                 Samples.open(
                         directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4))) {
             BlockingClient client = new BlockingClient(store);
-            client.done(M1, new StoreRequest.Create(Samples.label(1, 256)));
+            client.create(M1, 1, 256);
             client.done(M1, Samples.write(1, 1, 0, Samples.payload(1, 1)));
             store.takeLatency();
 

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.loop.Transport;
@@ -64,15 +63,15 @@ final class EventLoopReadsTest {
         assumeTrue(
                 Set.of("ext4", "xfs", "btrfs").contains(Files.getFileStore(directory).type()),
                 "the directory for temporary files does not support AIO");
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, new ByteSize(48 << 20));
+        Samples.format(directory, "48MiB");
         opened =
                 Samples.open(
                         directory,
                         new EmptyPageCache(this::counting),
                         LogOptions.DEFAULT.withMapBytes(1 << 20));
-        client().done(M1, new StoreRequest.Create(Samples.label(1, (long) BLOCKS * STRIDE)));
+        client().create(M1, 1, (long) BLOCKS * STRIDE);
         IntStream.range(0, BLOCKS).forEach(this::write);
-        client().ask(M1, new StoreRequest.Sync());
+        client().settle(M1, new StoreRequest.Sync());
     }
 
     @AfterEach
@@ -108,14 +107,10 @@ final class EventLoopReadsTest {
 
     private void write(int block) {
         seq++;
-        client().done(
+        client().change(
                         M1,
-                        Samples.write(
-                                1,
-                                seq,
-                                new Change.Data(
-                                        range(block), content(block, versions.get(block) + 1)),
-                                seq - 1));
+                        seq,
+                        new Change.Data(range(block), content(block, versions.get(block) + 1)));
         versions.incrementAndGet(block);
     }
 

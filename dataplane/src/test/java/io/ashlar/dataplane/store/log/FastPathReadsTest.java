@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Payload;
-import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
@@ -95,7 +94,7 @@ final class FastPathReadsTest {
                 BenchDevice.firstBoot(
                         new FaultyFiles(disk, fault),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1));
-        device.settle(M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
+        device.create(M1, 1, BLOCKS);
         quick = device.fastPathReads(diskReads, (id, request, reply) -> leftOver.add(request));
     }
 
@@ -113,12 +112,11 @@ final class FastPathReadsTest {
 
     private StoreRequest.Append next(long first, Payload data) {
         seq++;
-        return Samples.write(
-                1, seq, new Change.Data(range(first, data.blocks()), data), Math.max(0, seq - 1));
+        return Samples.write(1, seq, Samples.data(first, data), Math.max(0, seq - 1));
     }
 
     private void write(long first, Payload data) {
-        assertInstanceOf(StoreAnswer.Done.class, device.settle(M1, next(first, data)));
+        device.done(M1, next(first, data));
     }
 
     @Test
@@ -235,7 +233,7 @@ final class FastPathReadsTest {
     void aFailedDeviceAnswersNothingThoughTheCacheHasIt() {
         write(10, payload(1, 1));
         diskFails = true;
-        assertInstanceOf(StoreAnswer.Failed.class, device.settle(M1, next(11, payload(2, 1))));
+        device.failed(M1, next(11, payload(2, 1)));
         assertFalse(take(10, 1));
         assertEquals(0, cache.reads);
     }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import static io.ashlar.dataplane.store.log.DeviceClient.assertFull;
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.M2;
 import static io.ashlar.dataplane.store.log.Samples.payload;
@@ -9,17 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.block.Payload;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.journal.JournalRecord;
-import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.state.TailIndex;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,15 +42,9 @@ final class FullDeviceTest {
     private void open(int segmentBytes) throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         Samples.format(disk, 32L << 20, segmentBytes);
-        device =
-                BenchDevice.firstBoot(
-                        disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
-        done(M1, new StoreRequest.Create(Samples.label(1, 1 << 16)));
-        done(M2, new StoreRequest.Create(Samples.label(2, 1 << 16)));
-    }
-
-    private void done(MirrorId mirror, StoreRequest request) {
-        assertInstanceOf(StoreAnswer.Done.class, device.settle(mirror, request));
+        device = BenchDevice.firstBoot(disk, BenchDevice.LARGE);
+        device.create(M1, 1, 1 << 16);
+        device.create(M2, 2, 1 << 16);
     }
 
     /** Writes to the next unwritten blocks of the first mirror. */
@@ -64,7 +53,7 @@ final class FullDeviceTest {
     }
 
     private StoreAnswer writeOn(int blocks) {
-        Change change = new Change.Data(range(seq * blocks, blocks), payload(seq, blocks));
+        Change change = Samples.data(seq * blocks, payload(seq, blocks));
         StoreAnswer answer = device.settle(M1, Samples.write(1, seq + 1, change, seq));
         seq += answer instanceof StoreAnswer.Done ? 1 : 0;
         return answer;
@@ -76,22 +65,6 @@ final class FullDeviceTest {
         }
     }
 
-    /** Returns a resync copy of one page. */
-    private static StoreRequest.Append copy(int page) {
-        int[] indexes = new int[COPIED];
-        Arrays.setAll(indexes, i -> i);
-        byte[] kinds = new byte[COPIED];
-        Arrays.fill(kinds, PageImage.DATA);
-        Payload data = payload(page, COPIED);
-        return new StoreRequest.Append(
-                new JournalRecord.CopyPage(
-                        new PageImage(page, indexes, new long[COPIED], kinds, data)));
-    }
-
-    private static void assertFull(StoreAnswer answer) {
-        assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(StoreAnswer.Failed.class, answer).code());
-    }
-
     /** The reported free space includes the writes and trims of all mirrors. */
     @Test
     void freeSpaceReflectsTheWritesOfAllMirrors() {
@@ -99,11 +72,11 @@ final class FullDeviceTest {
         writeOn();
         long after = device.roomBytes();
         assertTrue(after <= empty - BYTES, after + " after a change, before " + empty);
-        done(M2, copy(0));
+        device.done(M2, Samples.copy(0, COPIED));
         assertTrue(device.roomBytes() <= after - COPIED * 4096, "the other's copy is not counted");
-        done(M2, new StoreRequest.Drop());
+        device.done(M2, new StoreRequest.Drop());
         assertEquals(after, device.roomBytes());
-        done(M1, Samples.write(1, seq + 1, new Change.Zero(range(0, BLOCKS), true), seq));
+        device.change(M1, seq + 1, new Change.Zero(range(0, BLOCKS), true));
         assertTrue(device.roomBytes() >= empty - 8192, "what was trimmed is not given back");
     }
 
@@ -128,25 +101,22 @@ final class FullDeviceTest {
         StoreAnswer answer;
         do {
             seq++;
-            Change change = new Change.Data(range(0, blocks), payload(seq, blocks));
+            Change change = Samples.data(0, payload(seq, blocks));
             answer = device.settle(M1, Samples.write(1, seq, change, 0));
         } while (answer instanceof StoreAnswer.Done);
         assertFull(answer);
 
-        done(M1, Samples.write(1, seq, new Change.Zero(range(0, blocks), true), seq - 1));
-        done(
-                M1,
-                Samples.write(
-                        1, seq + 1, new Change.Data(range(0, blocks), payload(0, blocks)), seq));
+        device.change(M1, seq, new Change.Zero(range(0, blocks), true));
+        device.change(M1, seq + 1, Samples.data(0, payload(0, blocks)));
     }
 
     @Test
     void copiesLeaveTheMarginAloneButMayReplaceWhatIsThere() {
-        done(M2, copy(0));
+        device.done(M2, Samples.copy(0, COPIED));
         fill();
-        assertFull(device.settle(M2, copy(1)));
-        done(M2, copy(0));
-        done(M2, copy(0));
+        assertFull(device.settle(M2, Samples.copy(1, COPIED)));
+        device.done(M2, Samples.copy(0, COPIED));
+        device.done(M2, Samples.copy(0, COPIED));
         assertEquals(0, device.roomBytes());
         assertInstanceOf(StoreAnswer.Done.class, writeOn());
     }
@@ -157,7 +127,7 @@ final class FullDeviceTest {
         long given = 2 * MARGIN;
         for (long first = 0; first < given >> 12; first += BLOCKS) {
             Change trim = new Change.Zero(range(first, BLOCKS), true);
-            done(M1, Samples.write(1, ++seq, trim, seq - 1));
+            device.change(M1, ++seq, trim);
         }
         assertTrue(device.roomBytes() > given - BYTES, "only " + device.roomBytes());
     }
@@ -175,12 +145,12 @@ final class FullDeviceTest {
     /** A mirror's last change is retained for a takeover, in whichever segment it lies. */
     @Test
     void theLastTrimOfAnIdleVolumeKeepsNoSegmentFromBeingUsedAgain() {
-        done(M2, Samples.write(1, 1, new Change.Zero(range(0, 1), true), 0));
+        device.done(M2, Samples.write(1, 1, new Change.Zero(range(0, 1), true), 0));
         TailIndex tail = Objects.requireNonNull(device.device().mirrors.get(M2)).tail;
         long before = tail.at(1);
         for (int i = 0; i < 4 * 1024; i++) {
-            Change change = new Change.Data(range(0, BLOCKS), payload(i, BLOCKS));
-            done(M1, Samples.write(1, ++seq, change, seq - 1));
+            Change change = Samples.data(0, payload(i, BLOCKS));
+            device.change(M1, ++seq, change);
         }
         assertNotEquals(before, tail.at(1));
     }
@@ -191,8 +161,8 @@ final class FullDeviceTest {
         long empty = device.roomBytes();
         long changes = 100;
         for (int i = 0; i < changes; i++) {
-            Change change = new Change.Data(range(i * 256L, 1), payload(i, 1));
-            done(M1, Samples.write(1, ++seq, change, seq - 1));
+            Change change = Samples.data(i * 256L, payload(i, 1));
+            device.change(M1, ++seq, change);
         }
         assertTrue(device.roomBytes() <= empty - 2 * changes * 4096L);
     }

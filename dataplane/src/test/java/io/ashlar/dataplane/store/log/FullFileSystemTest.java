@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import static io.ashlar.dataplane.store.log.DeviceClient.assertFull;
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
@@ -64,19 +64,12 @@ final class FullFileSystemTest {
     void open() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         Samples.format(disk, 32L << 20, 1 << 20);
-        device =
-                BenchDevice.firstBoot(
-                        new FaultyFiles(disk, tight),
-                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
-        done(new StoreRequest.Create(Samples.label(1, 1 << 16)));
-    }
-
-    private void done(StoreRequest request) {
-        assertInstanceOf(StoreAnswer.Done.class, device.settle(M1, request));
+        device = BenchDevice.firstBoot(new FaultyFiles(disk, tight), BenchDevice.LARGE);
+        device.create(M1, 1, 1 << 16);
     }
 
     private StoreAnswer write(long first) {
-        Change change = new Change.Data(range(first, BLOCKS), payload(seq, BLOCKS));
+        Change change = Samples.data(first, payload(seq, BLOCKS));
         StoreAnswer answer = device.settle(M1, Samples.write(1, seq + 1, change, seq));
         seq += answer instanceof StoreAnswer.Done ? 1 : 0;
         return answer;
@@ -84,17 +77,13 @@ final class FullFileSystemTest {
 
     private void trim(long first, int blocks) {
         Change trim = new Change.Zero(range(first, blocks), true);
-        done(Samples.write(1, ++seq, trim, seq - 1));
+        device.change(M1, ++seq, trim);
     }
 
     private void fill() {
         while (device.roomBytes() > 0) {
             assertInstanceOf(StoreAnswer.Done.class, write(seq * BLOCKS));
         }
-    }
-
-    private static void assertFull(StoreAnswer answer) {
-        assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(StoreAnswer.Failed.class, answer).code());
     }
 
     @Test
@@ -133,7 +122,7 @@ final class FullFileSystemTest {
         fill();
         assertTrue(device.admission().isFileSystemFull());
         left = 64 << 20;
-        done(new StoreRequest.Persist(Standing.NEW));
+        device.done(M1, new StoreRequest.Persist(Standing.NEW));
         assertTrue(device.roomBytes() > 8 << 20, "only " + device.roomBytes());
         fill();
         assertTrue(seq * BYTES > 16 << 20, "full after " + seq * BYTES + " bytes of 32 MiB");

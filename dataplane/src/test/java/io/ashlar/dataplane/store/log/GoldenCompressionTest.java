@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.dataplane.store.StoreAnswer;
-import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.MapRoot;
 import io.ashlar.dataplane.store.log.format.TwinFile;
@@ -31,9 +29,8 @@ class GoldenCompressionTest {
                         GoldenDevice.COMPRESSED.disk(), CrashCheck.environment("boot-1", 1));
         for (int i = 0; i < 2; i++) {
             assertEquals(
-                    new StoreAnswer.Blocks(Samples.compressible(i, BLOCKS)),
-                    device.settle(
-                            Samples.M1, new StoreRequest.Read(Samples.range(i * 256L, BLOCKS))));
+                    Samples.compressible(i, BLOCKS),
+                    device.read(Samples.M1, Samples.range(i * 256L, BLOCKS)));
         }
         long checkpointed =
                 MapRoot.decode(device.device().root).segments().stream()
@@ -69,9 +66,9 @@ class GoldenCompressionTest {
                                 CrashCheck.environment("boot-1", 1),
                                 new LogOptions(1 << 20, 1 << 20, 120 << 10, 0, 16, 1))
                         .compressing();
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, 600)));
+        device.create(Samples.M1, 1, 600);
         for (int i = 0; i < 2; i++) {
-            device.settle(
+            device.done(
                     Samples.M1,
                     Samples.write(1, i + 1L, i * 256L, Samples.compressible(i, BLOCKS)));
             device.pass(1);

@@ -2,9 +2,9 @@ package io.ashlar.dataplane.store.log;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
@@ -12,7 +12,6 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.store.Standing;
-import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.model.EpochStart;
@@ -39,16 +38,13 @@ class GoldenFormatTest {
     private static ForgetfulDisk written() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         Samples.format(disk, 8L * (64 << 10), 64 << 10);
-        BenchDevice device =
-                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 0x5a17));
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
+        BenchDevice device = new BenchDevice(disk, Samples.environment("boot-1", () -> 0x5a17));
+        device.create(Samples.M1, 5, 600);
         device.settle(Samples.M1, new StoreRequest.Persist(STANDING));
-        device.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
+        device.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
         device.settle(Samples.M1, Samples.zero(1, 2, Samples.range(300, 2), true));
         BlockSet stale = TestValues.blocks(Samples.range(3, 4));
-        device.settle(
-                Samples.M1,
-                new StoreRequest.Append(new JournalRecord.ResyncStart(new Position(2, 9), stale)));
+        device.append(Samples.M1, new JournalRecord.ResyncStart(new Position(2, 9), stale));
         PageImage image =
                 new PageImage(
                         0,
@@ -56,11 +52,9 @@ class GoldenFormatTest {
                         new long[] {8, 9},
                         new byte[] {PageImage.DATA, PageImage.ZERO},
                         Samples.payload(2, 1));
-        device.settle(Samples.M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
-        device.settle(
-                Samples.M1,
-                new StoreRequest.Append(new JournalRecord.Repair(4, 8, Samples.payload(3, 1))));
-        device.settle(
+        device.append(Samples.M1, new JournalRecord.CopyPage(image));
+        device.append(Samples.M1, new JournalRecord.Repair(4, 8, Samples.payload(3, 1)));
+        device.done(
                 Samples.M1, Samples.write(2, 10, new Change.Zero(Samples.range(599, 1), false), 9));
         device.close();
         return disk;
@@ -76,19 +70,15 @@ class GoldenFormatTest {
     @FieldSource("VERSIONS")
     void readsWhatEachVersionWrote(GoldenDevice golden) throws IOException {
         ForgetfulDisk disk = golden.disk();
-        BenchDevice device =
-                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-2"), () -> 1));
+        BenchDevice device = new BenchDevice(disk, Samples.environment("boot-2", () -> 1));
         StoredMirror mirror = device.recovered().getFirst();
         BlockSet stale = TestValues.blocks(Samples.range(3, 1), Samples.range(6, 1));
         assertEquals(STANDING, mirror.standing());
         assertEquals(new Position(2, 10), mirror.last());
         assertEquals(stale, mirror.stale());
-        StoreAnswer.Blocks blocks =
-                assertInstanceOf(
-                        StoreAnswer.Blocks.class,
-                        device.settle(Samples.M1, new StoreRequest.Read(Samples.range(3, 2))));
-        assertEquals(Samples.payload(1, 1), blocks.payload().slice(0, 1));
-        assertEquals(Samples.payload(3, 1), blocks.payload().slice(1, 1));
+        Payload blocks = device.read(Samples.M1, Samples.range(3, 2));
+        assertEquals(Samples.payload(1, 1), blocks.slice(0, 1));
+        assertEquals(Samples.payload(3, 1), blocks.slice(1, 1));
     }
 
     /**

@@ -119,8 +119,7 @@ class GoldenKeptTest {
         try (TwinFile before = TwinFile.open(disk, DeviceTable.NAME, DeviceTable.MAGIC, 1)) {
             assertTrue(before.read().hasRemaining());
         }
-        BenchDevice _ =
-                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
+        BenchDevice _ = new BenchDevice(disk, Samples.environment("boot-1", () -> 1));
         try (TwinFile after = TwinFile.open(disk, DeviceTable.NAME, DeviceTable.MAGIC, 1)) {
             StorageException refusal = assertThrows(StorageException.class, after::read);
             assertEquals(ErrorCode.WRONG_VERSION, refusal.code());
@@ -128,8 +127,7 @@ class GoldenKeptTest {
     }
 
     private static void assertContent(ForgetfulDisk disk) throws IOException {
-        BenchDevice device =
-                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
+        BenchDevice device = new BenchDevice(disk, Samples.environment("boot-1", () -> 1));
         StoredMirror mirror = device.recovered().getFirst();
         assertEquals(new Position(2, 15), mirror.last());
         assertEquals(TestValues.blocks(Samples.range(6, 1)), mirror.stale());
@@ -139,10 +137,7 @@ class GoldenKeptTest {
         assertEquals(Samples.payload(15, 1), read(device, 4));
         assertEquals(Samples.payload(13, 1), read(device, 5));
         assertEquals(Samples.payload(11, 2).slice(1, 1), read(device, 259));
-        StoreAnswer.Corrupt lost =
-                assertInstanceOf(
-                        StoreAnswer.Corrupt.class,
-                        device.settle(Samples.M1, new StoreRequest.Read(Samples.range(257, 4))));
+        StoreAnswer.Corrupt lost = device.readDamaged(Samples.M1, Samples.range(257, 4));
         assertArrayEquals(new long[] {258}, lost.bad());
         assertArrayEquals(new long[] {11}, lost.seqs());
 
@@ -172,10 +167,7 @@ class GoldenKeptTest {
     }
 
     private static Payload read(BenchDevice device, long block) {
-        return assertInstanceOf(
-                        StoreAnswer.Blocks.class,
-                        device.settle(Samples.M1, new StoreRequest.Read(Samples.range(block, 1))))
-                .payload();
+        return device.read(Samples.M1, Samples.range(block, 1));
     }
 
     /**

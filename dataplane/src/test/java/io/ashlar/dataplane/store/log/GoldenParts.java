@@ -33,7 +33,7 @@ final class GoldenParts implements IoTaskRunner {
                 Recovery.open(
                         disk,
                         Samples.CLUSTER,
-                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 0),
+                        Samples.environment("boot-1", () -> 0),
                         BenchDevice.OPTIONS);
         device = opened.device();
         tail =

@@ -2,7 +2,6 @@ package io.ashlar.dataplane.store.log;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.block.BlockSet;
@@ -106,8 +105,7 @@ class GoldenSnapshotsTest {
     }
 
     private static void assertContent(ForgetfulDisk disk) throws IOException {
-        BenchDevice device =
-                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
+        BenchDevice device = new BenchDevice(disk, Samples.environment("boot-1", () -> 1));
         assertEquals(List.of(FIRST, ELSEWHERE, LAST), device.recovered().getFirst().cuts());
         assertEquals(Samples.payload(1, 2), read(device, FIRST, 3, 2));
         assertEquals(Samples.payload(20, 2).slice(0, 1), read(device, FIRST, 5, 1));
@@ -123,23 +121,20 @@ class GoldenSnapshotsTest {
     }
 
     private static Payload read(BenchDevice device, Cut cut, long first, int blocks) {
-        StoreRequest request = new StoreRequest.ReadAsOf(cut, Samples.range(first, blocks));
-        return assertInstanceOf(StoreAnswer.Blocks.class, device.settle(Samples.M1, request))
-                .payload();
+        return device.readAsOf(Samples.M1, cut, Samples.range(first, blocks));
     }
 
     /** Older software would treat the first snapshot record as the end of the log. */
     @Test
     void softwareThatKnowsNoSnapshotsRefusesADeviceFromTheFirstOn() throws IOException {
         ForgetfulDisk disk = GoldenDevice.WRITTEN.getLast().disk();
-        BenchDevice device =
-                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
+        BenchDevice device = new BenchDevice(disk, Samples.environment("boot-1", () -> 1));
         int version = DeviceTable.VERSION;
         try (TwinFile before = TwinFile.open(disk, DeviceTable.NAME, DeviceTable.MAGIC, version)) {
             assertEquals(version, before.read().hasRemaining() ? before.version() : 0);
         }
         Change snapshot = new Change.Snapshot(new SnapshotId(1));
-        device.settle(Samples.M1, Samples.write(2, 11, snapshot, 10));
+        device.done(Samples.M1, Samples.write(2, 11, snapshot, 10));
         try (TwinFile after = TwinFile.open(disk, DeviceTable.NAME, DeviceTable.MAGIC, version)) {
             StorageException refusal = assertThrows(StorageException.class, after::read);
             assertEquals(ErrorCode.WRONG_VERSION, refusal.code());

@@ -1,12 +1,10 @@
 package io.ashlar.dataplane.store.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
-import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.format.SegmentHeader;
@@ -40,7 +38,7 @@ class KilledWhileFullTest {
     void fill() throws IOException {
         Samples.format(disk, (long) SEGMENTS * SEGMENT, SEGMENT);
         open(0);
-        done(new StoreRequest.Create(Samples.label(1, BLOCKS)));
+        device.create(Samples.M1, 1, BLOCKS);
         while (write((int) (seq * MOST % BLOCKS), MOST)) {}
     }
 
@@ -100,9 +98,7 @@ class KilledWhileFullTest {
     }
 
     private boolean write(int first, int count) {
-        Change change =
-                new Change.Data(
-                        Samples.range(first, count), Samples.payload(random.nextLong(), count));
+        Change change = Samples.data(first, Samples.payload(random.nextLong(), count));
         boolean taken =
                 device.settle(Samples.M1, Samples.write(1, seq + 1, change, seq))
                         instanceof StoreAnswer.Done;
@@ -112,11 +108,7 @@ class KilledWhileFullTest {
 
     private void trim(int first, int count) {
         Change change = new Change.Zero(Samples.range(first, count), true);
-        done(Samples.write(1, seq + 1, change, seq));
+        device.change(Samples.M1, seq + 1, change);
         seq++;
-    }
-
-    private void done(StoreRequest request) {
-        assertInstanceOf(StoreAnswer.Done.class, device.settle(Samples.M1, request));
     }
 }

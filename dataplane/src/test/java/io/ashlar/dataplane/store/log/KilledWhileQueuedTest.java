@@ -7,10 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.LoopDisk;
 import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -51,10 +49,9 @@ final class KilledWhileQueuedTest {
     }
 
     private static void killAndCheck(Path directory, int... writesOfEachLife) throws Exception {
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("256MiB"));
+        Samples.format(directory, "256MiB");
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
-            new BlockingClient(store)
-                    .done(Samples.M1, new StoreRequest.Create(Samples.label(1, PLACES * BLOCKS)));
+            new BlockingClient(store).create(Samples.M1, 1, PLACES * BLOCKS);
         }
         for (int writes : writesOfEachLife) {
             long answered = killAfter(writes, directory);
@@ -121,8 +118,7 @@ final class KilledWhileQueuedTest {
                 while (!System.out.checkError()) {
                     seq++;
                     Change change = new Change.Data(place(seq), payload(seq));
-                    new BlockingClient(store)
-                            .done(Samples.M1, Samples.write(1, seq, change, seq - 1));
+                    new BlockingClient(store).change(Samples.M1, seq, change);
                     System.out.println(ANSWERED + seq);
                 }
             }

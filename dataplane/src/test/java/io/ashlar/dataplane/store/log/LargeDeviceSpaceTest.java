@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.store.StoreAnswer;
-import io.ashlar.dataplane.store.StoreRequest;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -27,8 +25,7 @@ class LargeDeviceSpaceTest {
             throws IOException {
         disk = new ForgetfulDisk();
         Samples.format(disk, capacity, segmentBytes);
-        return new BenchDevice(
-                disk, new DeviceEnvironment(Samples.boot("boot-1"), random::nextLong), options);
+        return new BenchDevice(disk, Samples.environment("boot-1", random::nextLong), options);
     }
 
     @ParameterizedTest
@@ -54,7 +51,7 @@ class LargeDeviceSpaceTest {
                         segment,
                         new LogOptions(1 << 20, 8 << 20, segment, 0, 1 << 10, 1));
         long room = device.roomBytes();
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, 1 << 16)));
+        device.create(Samples.M1, 1, 1 << 16);
         int runs = 0;
         while (device.roomBytes() > 0) {
             apply(device, new Change.Data(range(runs++), data));
@@ -75,9 +72,7 @@ class LargeDeviceSpaceTest {
 
     private void apply(BenchDevice device, Change change) {
         seq++;
-        assertEquals(
-                new StoreAnswer.Done(),
-                device.settle(Samples.M1, Samples.write(1, seq, change, seq - 1)));
+        device.change(Samples.M1, seq, change);
         device.sync();
         disk.forget();
     }

@@ -7,9 +7,6 @@ import static io.ashlar.dataplane.store.log.Samples.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.id.MirrorId;
-import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.DeviceFiles;
@@ -36,11 +33,7 @@ class LogShrinkerTest {
     private final Random random = new Random(3);
 
     private BenchDevice open(DeviceFiles files, String boot) throws IOException {
-        return new BenchDevice(files, new DeviceEnvironment(Samples.boot(boot), random::nextLong));
-    }
-
-    private static void done(BenchDevice device, MirrorId mirror, StoreRequest request) {
-        assertEquals(new StoreAnswer.Done(), device.settle(mirror, request));
+        return new BenchDevice(files, Samples.environment(boot, random::nextLong));
     }
 
     private static StoreRequest write(int block) {
@@ -48,15 +41,14 @@ class LogShrinkerTest {
     }
 
     private static StoreRequest write(long last, int block) {
-        return Samples.write(
-                1, last + 1, new Change.Data(range(block, 1), payload(block, 1)), last);
+        return Samples.write(1, last + 1, Samples.data(block, payload(block, 1)), last);
     }
 
     private BenchDevice withTwoMirrors(DeviceFiles files) throws IOException {
         Samples.format(files, CAPACITY, SEGMENT);
         BenchDevice device = open(files, "boot-1");
-        done(device, M1, new StoreRequest.Create(Samples.label(1, WRITES)));
-        done(device, M2, new StoreRequest.Create(Samples.label(2, WRITES)));
+        device.create(M1, 1, WRITES);
+        device.create(M2, 2, WRITES);
         return device;
     }
 
@@ -64,20 +56,18 @@ class LogShrinkerTest {
     private BenchDevice thinnedOut(DeviceFiles files, int spread) throws IOException {
         BenchDevice device = withTwoMirrors(files);
         for (int i = 0; i < WRITES; i++) {
-            done(device, M1, write(i));
+            device.done(M1, write(i));
             if (i % spread == spread - 1) {
-                done(device, M2, write(i / spread));
+                device.done(M2, write(i / spread));
             }
         }
-        done(device, M1, new StoreRequest.Drop());
+        device.done(M1, new StoreRequest.Drop());
         return device;
     }
 
     private static void assertHolds(BenchDevice device, int blocks) {
         for (int block = 0; block < blocks; block++) {
-            assertEquals(
-                    new StoreAnswer.Blocks(payload(block, 1)),
-                    device.settle(M2, new StoreRequest.Read(range(block, 1))));
+            assertEquals(payload(block, 1), device.read(M2, range(block, 1)));
         }
     }
 
@@ -95,7 +85,7 @@ class LogShrinkerTest {
         int setAside = (int) (log.reserved() / SEGMENT) - device.device().segments.usedUpTo();
         assertTrue(setAside >= 10, setAside + " segments are left for a full file system");
         for (int block = WRITES / 60; block < WRITES; block++) {
-            done(device, M2, write(block));
+            device.done(M2, write(block));
         }
         device.close();
         BenchDevice again = open(DirectoryFiles.hold(directory), "boot-1");
@@ -131,12 +121,12 @@ class LogShrinkerTest {
         int spread = 1 + random.nextInt(12);
         long last = 0;
         for (int i = 0; i < WRITES; i++) {
-            done(device, M1, write(i));
+            device.done(M1, write(i));
             if (i < until && random.nextInt(spread) == 0) {
-                done(device, M2, write(last++, random.nextInt(blocks)));
+                device.done(M2, write(last++, random.nextInt(blocks)));
             }
         }
-        done(device, M1, new StoreRequest.Drop());
+        device.done(M1, new StoreRequest.Drop());
 
         device.pass(LONG);
 
@@ -154,7 +144,7 @@ class LogShrinkerTest {
         BenchDevice device = thinnedOut(disk, WRITES + 1);
         device.pass(LogShrinker.DELAY_SECONDS - 1);
         for (long last = 0; last <= LogShrinker.BUSY_BYTES / 4096; last++) {
-            done(device, M2, write(last, 0));
+            device.done(M2, write(last, 0));
         }
         long before = device.device().log.size();
 

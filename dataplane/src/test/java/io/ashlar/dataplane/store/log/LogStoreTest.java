@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
+import static io.ashlar.dataplane.store.log.DeviceClient.assertFull;
 import static io.ashlar.dataplane.store.log.Samples.CLUSTER;
-import static io.ashlar.dataplane.store.log.Samples.DEVICE;
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.M2;
 import static io.ashlar.dataplane.store.log.Samples.label;
@@ -19,7 +19,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -63,9 +62,9 @@ class LogStoreTest {
 
     @BeforeEach
     void format() {
-        DeviceFormat.format(directory, DEVICE, CLUSTER, ByteSize.parse("32MiB"));
+        Samples.format(directory, "32MiB");
         open();
-        client.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
+        client.create(M1, 5, BLOCKS);
     }
 
     private void open() {
@@ -119,11 +118,12 @@ class LogStoreTest {
         reopen();
         BlockSet changed = TestValues.blocks(range(11, 1));
         assertEquals(
-                new StoreAnswer.Changed(changed), client.ask(M1, new StoreRequest.ListChanged(1)));
+                new StoreAnswer.Changed(changed),
+                client.settle(M1, new StoreRequest.ListChanged(1)));
         StoreAnswer.Kinds kinds =
                 assertInstanceOf(
                         StoreAnswer.Kinds.class,
-                        client.ask(M1, new StoreRequest.Survey(range(10, 4))));
+                        client.settle(M1, new StoreRequest.Survey(range(10, 4))));
         assertArrayEquals(
                 new byte[] {PageImage.DATA, PageImage.HOLE, PageImage.DATA, PageImage.HOLE},
                 kinds.kinds());
@@ -133,7 +133,7 @@ class LogStoreTest {
     void aCopiedPageTakesOverContentAndSeqsAsTheyAre() {
         client.done(M1, write(1, 1, 300, payload(1, 3)));
         BlockSet stale = TestValues.blocks(range(300, 4));
-        client.done(M1, append(new JournalRecord.ResyncStart(new Position(2, 50), stale)));
+        client.append(M1, new JournalRecord.ResyncStart(new Position(2, 50), stale));
         PageImage image =
                 new PageImage(
                         1,
@@ -141,34 +141,27 @@ class LogStoreTest {
                         new long[] {0, 40, 41},
                         new byte[] {PageImage.HOLE, PageImage.DATA, PageImage.ZERO},
                         payload(2, 1));
-        client.done(M1, append(new JournalRecord.CopyPage(image)));
+        client.append(M1, new JournalRecord.CopyPage(image));
         assertEquals(1, store.copiedPages());
         StoredMirror mirror = reopen();
         stale.remove(range(300, 3));
         assertEquals(new Position(2, 50), mirror.last());
         assertEquals(stale, mirror.stale());
         assertEquals(payload(2, 1), client.read(M1, range(301, 1)));
-        PageImage back = image(1, image.mask());
+        PageImage back = client.image(M1, 1, image.mask());
         assertArrayEquals(image.indexes(), back.indexes());
         assertArrayEquals(image.seqs(), back.seqs());
         assertArrayEquals(image.kinds(), back.kinds());
         assertEquals(image.data(), back.data());
     }
 
-    private PageImage image(int page, long[] mask) {
-        return assertInstanceOf(
-                        StoreAnswer.Image.class,
-                        client.ask(M1, new StoreRequest.ReadImage(page, mask)))
-                .image();
-    }
-
     @Test
     void aRepairCountsOnlyWhileTheBlockHoldsTheSameChange() {
         client.done(M1, write(1, 1, 10, payload(1, 1)));
-        client.done(M1, append(new JournalRecord.Repair(10, 1, payload(8, 1))));
+        client.append(M1, new JournalRecord.Repair(10, 1, payload(8, 1)));
         assertEquals(payload(8, 1), client.read(M1, range(10, 1)));
         client.done(M1, write(1, 2, 10, payload(2, 1)));
-        client.done(M1, append(new JournalRecord.Repair(10, 1, payload(9, 1))));
+        client.append(M1, new JournalRecord.Repair(10, 1, payload(9, 1)));
         assertEquals(payload(2, 1), client.read(M1, range(10, 1)));
         assertEquals(new Position(1, 2), reopen().last());
     }
@@ -176,14 +169,14 @@ class LogStoreTest {
     @Test
     void givesBackTheTailAboveTheFloorInOrder() {
         for (int seq = 1; seq <= 5; seq++) {
-            Change change = new Change.Data(range(seq, 2), payload(seq, 2));
+            Change change = Samples.data(seq, payload(seq, 2));
             client.done(M1, write(3, seq, change, 2));
         }
         reopen();
         StoreAnswer.Tail tail = tail(3, 9, 1 << 20);
         assertEquals(
                 List.of(3L, 4L, 5L), tail.records().stream().map(r -> r.position().seq()).toList());
-        assertEquals(new Change.Data(range(3, 2), payload(3, 2)), tail.records().get(0).change());
+        assertEquals(Samples.data(3, payload(3, 2)), tail.records().get(0).change());
         assertEquals(1, tail(3, 9, 1).records().size());
         assertEquals(
                 ErrorCode.INVALID, client.failed(M1, new StoreRequest.ReadTail(2, 9, 1)).code());
@@ -191,7 +184,8 @@ class LogStoreTest {
 
     private StoreAnswer.Tail tail(long from, long to, int bytes) {
         return assertInstanceOf(
-                StoreAnswer.Tail.class, client.ask(M1, new StoreRequest.ReadTail(from, to, bytes)));
+                StoreAnswer.Tail.class,
+                client.settle(M1, new StoreRequest.ReadTail(from, to, bytes)));
     }
 
     @Test
@@ -200,7 +194,7 @@ class LogStoreTest {
         client.done(M1, new StoreRequest.Drop());
         client.done(M1, new StoreRequest.Drop());
         assertEquals(ErrorCode.NOT_FOUND, client.failed(M1, new StoreRequest.Sync()).code());
-        client.done(M1, new StoreRequest.Create(label(6, 1000)));
+        client.create(M1, 6, 1000);
         StoredMirror mirror = reopen();
         assertEquals(Position.START, mirror.last());
         assertEquals(Payload.zeros(1), client.read(M1, range(10, 1)));
@@ -216,13 +210,13 @@ class LogStoreTest {
                 ErrorCode.ALREADY_EXISTS,
                 client.failed(M1, new StoreRequest.Create(label(6, 1000))).code());
         assertEquals(ErrorCode.NOT_FOUND, client.failed(M2, new StoreRequest.Sync()).code());
-        client.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
+        client.create(M1, 5, BLOCKS);
     }
 
     @Test
     void aMirrorThatGrowsKeepsWhatItHasAndReadsAsZerosBehindIt() {
         client.done(M1, write(1, 1, 990, payload(1, 10)));
-        client.done(M1, new StoreRequest.Create(label(5, 5000)));
+        client.create(M1, 5, 5000);
         assertEquals(payload(1, 10), client.read(M1, range(990, 10)));
         assertEquals(Payload.zeros(10), client.read(M1, range(4990, 10)));
         client.done(M1, write(1, 2, 4999, payload(2, 1)));
@@ -242,13 +236,10 @@ class LogStoreTest {
         client.done(M1, write(1, 1, 10, payload(1, 4)));
         client.done(M1, new StoreRequest.Sync());
         flipByteOf(payload(1, 4).slice(2, 1));
-        StoreAnswer.Corrupt corrupt =
-                assertInstanceOf(
-                        StoreAnswer.Corrupt.class,
-                        client.ask(M1, new StoreRequest.Read(range(9, 6))));
+        StoreAnswer.Corrupt corrupt = client.readDamaged(M1, range(9, 6));
         assertArrayEquals(new long[] {12}, corrupt.bad());
         assertArrayEquals(new long[] {1}, corrupt.seqs());
-        client.done(M1, append(new JournalRecord.Repair(12, 1, payload(1, 4).slice(2, 1))));
+        client.append(M1, new JournalRecord.Repair(12, 1, payload(1, 4).slice(2, 1)));
         assertEquals(payload(1, 4), client.read(M1, range(10, 4)));
     }
 
@@ -267,7 +258,7 @@ class LogStoreTest {
 
     @Test
     void aFullDeviceRefusesDataBeforeItAppendsAndStillTrims() {
-        client.done(M2, new StoreRequest.Create(label(6, 100_000)));
+        client.create(M2, 6, 100_000);
         long seq = fill(M2, 1);
         // 4 of 16 segments are reserved; 13/16 of the rest hold 78 changes with their overhead.
         assertTrue(seq > 70, "full after " + seq + " changes of 256 KiB on 32 MiB");
@@ -276,24 +267,24 @@ class LogStoreTest {
         assertTrue(fill(M2, seq + 1) > seq + 19, "what was trimmed is not taken back");
         client.done(M2, new StoreRequest.Drop());
         client.done(M1, new StoreRequest.Drop());
-        client.done(M1, new StoreRequest.Create(label(5, 100_000)));
+        client.create(M1, 5, 100_000);
         assertTrue(fill(M1, 1) > seq - 3, "what was dropped is not taken back");
     }
 
     private static StoreRequest.Append fresh(long seq) {
-        return write(1, seq, new Change.Data(range(seq * 64, 64), payload(seq, 64)), seq - 1);
+        return write(1, seq, Samples.data(seq * 64, payload(seq, 64)), seq - 1);
     }
 
     /** Writes 64 new blocks per change until the device is full. Returns the next seq. */
     private long fill(MirrorId mirror, long from) {
         client.done(mirror, new StoreRequest.Sync());
         long seq = from;
-        StoreAnswer answer = client.ask(mirror, fresh(seq));
+        StoreAnswer answer = client.settle(mirror, fresh(seq));
         while (answer instanceof StoreAnswer.Done) {
             seq++;
-            answer = client.ask(mirror, fresh(seq));
+            answer = client.settle(mirror, fresh(seq));
         }
-        assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(StoreAnswer.Failed.class, answer).code());
+        assertFull(answer);
         return seq;
     }
 
@@ -344,22 +335,12 @@ class LogStoreTest {
     @Test
     void formatRefusesADeviceThatIsOneAndASizeThatIsTooSmall() {
         store.close();
-        assertEquals(
-                ErrorCode.ALREADY_EXISTS,
-                assertThrows(
-                                StorageException.class,
-                                () ->
-                                        DeviceFormat.format(
-                                                directory, DEVICE, CLUSTER, ByteSize.parse("1GiB")))
-                        .code());
-        assertEquals(
-                ErrorCode.INVALID,
-                assertThrows(
-                                StorageException.class,
-                                () ->
-                                        DeviceFormat.format(
-                                                directory, DEVICE, CLUSTER, ByteSize.parse("1MiB")))
-                        .code());
+        assertEquals(ErrorCode.ALREADY_EXISTS, formatRefusal("1GiB"));
+        assertEquals(ErrorCode.INVALID, formatRefusal("1MiB"));
+    }
+
+    private ErrorCode formatRefusal(String size) {
+        return assertThrows(StorageException.class, () -> Samples.format(directory, size)).code();
     }
 
     private String assertCode(ErrorCode code, ClusterId cluster) {
@@ -367,10 +348,6 @@ class LogStoreTest {
                 assertThrows(StorageException.class, () -> LogStore.open(directory, cluster));
         assertEquals(code, e.code());
         return String.valueOf(e.getMessage());
-    }
-
-    private static StoreRequest.Append append(JournalRecord record) {
-        return new StoreRequest.Append(record);
     }
 
     @Test
@@ -412,16 +389,16 @@ class LogStoreTest {
     @Test
     void segmentsThatWereOverwrittenAreUsedAgainSoon(@TempDir Path large) throws IOException {
         store.close();
-        DeviceFormat.format(large, DEVICE, CLUSTER, ByteSize.parse("512MiB"));
+        Samples.format(large, "512MiB");
         store =
                 LogStore.open(
                         large, CLUSTER, new LogOptions(4 << 20, 1 << 20, 128 << 20, 0, 256, 1));
         client = new BlockingClient(store);
-        client.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
-        Change mebibyte = new Change.Data(range(0, 256), payload(1, 256));
+        client.create(M1, 5, BLOCKS);
+        Change mebibyte = Samples.data(0, payload(1, 256));
 
         for (long seq = 1; seq <= 100; seq++) {
-            client.done(M1, write(1, seq, mebibyte, seq - 1));
+            client.change(M1, seq, mebibyte);
             client.done(M1, new StoreRequest.Sync());
         }
 

@@ -2,21 +2,14 @@ package io.ashlar.dataplane.store.log;
 
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.payload;
-import static io.ashlar.dataplane.store.log.Samples.range;
-import static io.ashlar.dataplane.store.log.Samples.write;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.store.StoreAnswer;
-import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.LogFile;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Tests the memory and I/O cost of having many snapshots. */
@@ -29,25 +22,22 @@ class ManySnapshotsTest {
     private long seq;
 
     private BenchDevice device(long pages, int pagesInMemory) throws IOException {
-        Samples.format(disk, CAPACITY, 1 << 20);
-        disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
+        Samples.formatAtFullSize(disk, CAPACITY, 1 << 20);
         BenchDevice device =
                 BenchDevice.firstBoot(
                         disk, new LogOptions(1 << 20, 1 << 20, 1 << 20, 0, pagesInMemory, 1));
-        StoreRequest create = new StoreRequest.Create(Samples.label(1, pages * Blocks.PER_PAGE));
-        assertEquals(new StoreAnswer.Done(), device.settle(M1, create));
+        device.create(M1, 1, pages * Blocks.PER_PAGE);
         return device;
     }
 
     private void change(BenchDevice device, Change change) {
         seq++;
-        StoreAnswer answer = device.settle(M1, write(1, seq, change, seq - 1));
-        assertEquals(new StoreAnswer.Done(), answer);
+        device.change(M1, seq, change);
         disk.forget();
     }
 
     private void overwrite(BenchDevice device, long page) {
-        change(device, new Change.Data(range(page * Blocks.PER_PAGE, 1), payload(seq, 1)));
+        change(device, Samples.data(page * Blocks.PER_PAGE, payload(seq, 1)));
     }
 
     private void snapshot(BenchDevice device) {

@@ -2,7 +2,6 @@ package io.ashlar.dataplane.store.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockSet;
@@ -37,9 +36,7 @@ final class MapIndexTest {
     void fill() throws IOException {
         Samples.format(disk, 32L << 20, 1 << 20);
         open();
-        device.settle(
-                Samples.M1,
-                new StoreRequest.Create(Samples.label(1, (long) PAGES * Blocks.PER_PAGE)));
+        device.create(Samples.M1, 1, (long) PAGES * Blocks.PER_PAGE);
         for (int page = 0; page < PAGES; page++) {
             write(page, 7);
         }
@@ -59,12 +56,8 @@ final class MapIndexTest {
     private void write(int page, int index) {
         seq++;
         Change change =
-                new Change.Data(
-                        Samples.range((long) page * Blocks.PER_PAGE + index, 1),
-                        Samples.payload(seq, 1));
-        assertInstanceOf(
-                StoreAnswer.Done.class,
-                device.settle(Samples.M1, Samples.write(1, seq, change, seq - 1)));
+                Samples.data((long) page * Blocks.PER_PAGE + index, Samples.payload(seq, 1));
+        device.change(Samples.M1, seq, change);
     }
 
     /** Writes to one page until a new checkpoint has started and finished. */
@@ -139,13 +132,12 @@ final class MapIndexTest {
      */
     @Test
     void checkpointsRunWhileADroppedMirrorIsReclaimed() throws IOException {
-        device.settle(Samples.M2, new StoreRequest.Create(Samples.label(2, 32L * Blocks.PER_PAGE)));
+        device.create(Samples.M2, 2, 32L * Blocks.PER_PAGE);
         reopen();
         device.settle(Samples.M1, new StoreRequest.Drop());
         List<StoreAnswer> last = List.of();
         for (int page = 0; page < 32; page++) {
-            Change change =
-                    new Change.Data(Samples.range(page * 256L, 1), Samples.payload(page, 1));
+            Change change = Samples.data(page * 256L, Samples.payload(page, 1));
             last = device.ask(Samples.M2, Samples.write(1, page + 1, change, page));
         }
         while (last.isEmpty()) {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import java.io.IOException;
 import java.util.LongSummaryStatistics;
@@ -37,16 +36,14 @@ class PacedCleaningTest {
         Samples.format(disk, (long) SEGMENTS * SEGMENT, SEGMENT);
         device =
                 new BenchDevice(
-                        disk,
-                        new DeviceEnvironment(Samples.boot("boot-1"), random::nextLong),
-                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, 1 << 14)));
+                        disk, Samples.environment("boot-1", random::nextLong), BenchDevice.LARGE);
+        device.create(Samples.M1, 1, 1 << 14);
     }
 
     private void fill(int percent) {
         blocks = (int) (device.roomBytes() / Blocks.SIZE * percent / 100);
         for (int block = 0; block < blocks; block++) {
-            assertEquals(new StoreAnswer.Done(), device.settle(Samples.M1, write(block)));
+            device.done(Samples.M1, write(block));
             device.sync();
             disk.forget();
         }
@@ -118,7 +115,7 @@ class PacedCleaningTest {
         device.pass(1); // would not return if the device polled for the read
         for (int i = 0; i < blocks; i++) {
             StoreRequest write = write(random.nextInt(blocks));
-            assertEquals(new StoreAnswer.Done(), device.settle(Samples.M1, write));
+            device.done(Samples.M1, write);
             disk.forget();
         }
         assertEquals(1, device.heldBackgroundTasks());

@@ -2,7 +2,6 @@ package io.ashlar.dataplane.store.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Payload;
@@ -50,14 +49,14 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     void create() throws IOException {
         Samples.format(disk, 32L * SEGMENT, SEGMENT);
         device = open();
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
+        device.create(Samples.M1, 1, BLOCKS);
     }
 
     private BenchDevice open() throws IOException {
         BenchDevice opened =
                 new BenchDevice(
                         new FaultyFiles(disk, this),
-                        new DeviceEnvironment(Samples.boot("boot"), random::nextLong),
+                        Samples.environment("boot", random::nextLong),
                         OPTIONS);
         opened.expectNoReads(Samples.M1);
         return opened;
@@ -155,8 +154,8 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     private void checkAll() {
         for (int block = 0; block < BLOCKS; block++) {
             assertEquals(
-                    new StoreAnswer.Blocks(model[block] == null ? Payload.zeros(1) : model[block]),
-                    device.settle(Samples.M1, new StoreRequest.Read(Samples.range(block, 1))));
+                    model[block] == null ? Payload.zeros(1) : model[block],
+                    device.read(Samples.M1, Samples.range(block, 1)));
         }
     }
 
@@ -203,8 +202,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
 
         device.pass(1);
 
-        assertInstanceOf(
-                StoreAnswer.Failed.class, device.settle(Samples.M1, new StoreRequest.ListCuts()));
+        device.failed(Samples.M1, new StoreRequest.ListCuts());
     }
 
     @Test

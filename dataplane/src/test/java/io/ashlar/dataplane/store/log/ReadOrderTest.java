@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
@@ -93,23 +92,17 @@ final class ReadOrderTest {
 
     @BeforeEach
     void open() throws IOException {
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
+        Samples.format(directory, "32MiB");
         store = Samples.open(directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4));
         client = new BlockingClient(store);
-        client.done(M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
-        client.done(M2, new StoreRequest.Create(Samples.label(2, BLOCKS)));
+        client.create(M1, 1, BLOCKS);
+        client.create(M2, 2, BLOCKS);
     }
 
     @AfterEach
     void close() {
         writes.release(1 << 20);
         store.close();
-    }
-
-    private CompletableFuture<StoreAnswer> submitted(MirrorId mirror, StoreRequest request) {
-        CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
-        store.submit(mirror, request, answer::complete);
-        return answer;
     }
 
     private static Payload blocks(StoreAnswer answer) {
@@ -124,16 +117,18 @@ final class ReadOrderTest {
         writes.drainPermits();
         // The device thread blocks on the first append, so the second is still queued.
         List<CompletableFuture<StoreAnswer>> appends = new ArrayList<>();
-        appends.add(submitted(M2, Samples.write(1, 2, 600, payload(4, 1))));
+        appends.add(client.submit(M2, Samples.write(1, 2, 600, payload(4, 1))));
         while (writes.getQueueLength() == 0) {
             Thread.onSpinWait();
         }
-        appends.add(submitted(M1, Samples.write(1, 3, 10, payload(5, 1))));
+        appends.add(client.submit(M1, Samples.write(1, 3, 10, payload(5, 1))));
 
-        CompletableFuture<StoreAnswer> after = submitted(M1, new StoreRequest.Read(range(10, 1)));
+        CompletableFuture<StoreAnswer> after =
+                client.submit(M1, new StoreRequest.Read(range(10, 1)));
         CompletableFuture<StoreAnswer> elsewhere =
-                submitted(M1, new StoreRequest.Read(range(300, 1)));
-        CompletableFuture<StoreAnswer> other = submitted(M2, new StoreRequest.Read(range(10, 1)));
+                client.submit(M1, new StoreRequest.Read(range(300, 1)));
+        CompletableFuture<StoreAnswer> other =
+                client.submit(M2, new StoreRequest.Read(range(10, 1)));
 
         assertEquals(payload(2, 1), blocks(elsewhere.join()));
         assertEquals(payload(3, 1), blocks(other.join()));
@@ -148,12 +143,13 @@ final class ReadOrderTest {
         client.done(M1, Samples.write(1, 1, 10, payload(1, 1)));
         writes.drainPermits();
         CompletableFuture<StoreAnswer> append =
-                submitted(M2, Samples.write(1, 1, 10, payload(2, 1)));
+                client.submit(M2, Samples.write(1, 1, 10, payload(2, 1)));
         while (writes.getQueueLength() == 0) {
             Thread.onSpinWait();
         }
-        CompletableFuture<StoreAnswer> dropped = submitted(M1, new StoreRequest.Drop());
-        CompletableFuture<StoreAnswer> after = submitted(M1, new StoreRequest.Read(range(10, 1)));
+        CompletableFuture<StoreAnswer> dropped = client.submit(M1, new StoreRequest.Drop());
+        CompletableFuture<StoreAnswer> after =
+                client.submit(M1, new StoreRequest.Read(range(10, 1)));
         writes.release(1 << 20);
         assertInstanceOf(StoreAnswer.Failed.class, after.join());
         assertInstanceOf(StoreAnswer.Done.class, dropped.join());
@@ -214,7 +210,7 @@ final class ReadOrderTest {
         for (int seq = 1; seq <= 6000; seq++) {
             int block = random.nextInt(BLOCKS);
             content[block] = payload(mirror.value() << 32 | seq, 1);
-            Change change = new Change.Data(range(block, 1), content[block]);
+            Change change = Samples.data(block, content[block]);
             permits.acquireUninterruptibly();
             store.submit(
                     mirror,
@@ -227,7 +223,7 @@ final class ReadOrderTest {
                 int read = i == 0 ? block : random.nextInt(BLOCKS);
                 Payload expected = content[read];
                 CompletableFuture<StoreAnswer> answer =
-                        submitted(mirror, new StoreRequest.Read(range(read, 1)));
+                        client.submit(mirror, new StoreRequest.Read(range(read, 1)));
                 assertEquals(expected == null ? Payload.zeros(1) : expected, blocks(answer.join()));
             }
         }

@@ -3,7 +3,6 @@ package io.ashlar.dataplane.store.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.LoopDisk;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -47,20 +46,16 @@ class RealFileSystemsTest {
     private long seq;
 
     private static LogStore newDevice(Path at) throws IOException {
-        DeviceFormat.format(
-                Files.createDirectory(at),
-                Samples.DEVICE,
-                Samples.CLUSTER,
-                ByteSize.parse("64MiB"));
+        Samples.format(Files.createDirectory(at), "64MiB");
         LogStore store = LogStore.open(at, Samples.CLUSTER);
-        new BlockingClient(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+        new BlockingClient(store).create(Samples.M1, 1, 1000);
         return store;
     }
 
     private void write(BlockingClient client, int blocks) {
         seq++;
-        Change change = new Change.Data(Samples.range(0, blocks), Samples.payload(seq, blocks));
-        client.done(Samples.M1, Samples.write(1, seq, change, seq - 1));
+        Change change = Samples.data(0, Samples.payload(seq, blocks));
+        client.change(Samples.M1, seq, change);
     }
 
     /** On btrfs, overwriting a segment or a table needs new space. */

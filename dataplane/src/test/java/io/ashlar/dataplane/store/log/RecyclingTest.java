@@ -1,12 +1,10 @@
 package io.ashlar.dataplane.store.log;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
@@ -37,10 +35,7 @@ class RecyclingTest {
         DeviceFiles files = DirectoryFiles.hold(directory);
         Samples.format(files, 64L * SEGMENT, SEGMENT);
         BenchDevice device =
-                new BenchDevice(
-                        files,
-                        new DeviceEnvironment(Samples.boot("boot"), random::nextLong),
-                        OPTIONS);
+                new BenchDevice(files, Samples.environment("boot", random::nextLong), OPTIONS);
         done(device, new StoreRequest.Create(Samples.label(1, blocks)));
         Payload payload = Samples.payload(1, RUN);
         for (int seq = 0; seq < 5 * blocks / RUN; seq++) {
@@ -58,7 +53,7 @@ class RecyclingTest {
     }
 
     private static void done(BenchDevice device, StoreRequest request) {
-        assertEquals(new StoreAnswer.Done(), device.settle(Samples.M1, request));
+        device.done(Samples.M1, request);
         device.sync();
     }
 }

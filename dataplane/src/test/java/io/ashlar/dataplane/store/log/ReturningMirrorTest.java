@@ -4,7 +4,6 @@ import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.M2;
 import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
-import static io.ashlar.dataplane.store.log.Samples.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,9 +19,7 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.LogFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,22 +42,16 @@ class ReturningMirrorTest {
 
     @BeforeEach
     void open() throws IOException {
-        Samples.format(disk, CAPACITY, 1 << 20);
-        // Size the file once, because this disk copies a file whenever it grows.
-        disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
-        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5));
+        Samples.formatAtFullSize(disk, CAPACITY, 1 << 20);
+        device = new BenchDevice(disk, Samples.environment("boot-1", () -> 5));
         for (MirrorId mirror : List.of(M1, M2)) {
-            done(mirror, new StoreRequest.Create(Samples.label(mirror.value(), BLOCKS)));
+            device.create(mirror, mirror.value(), BLOCKS);
         }
-    }
-
-    private void done(MirrorId mirror, StoreRequest request) {
-        assertEquals(new StoreAnswer.Done(), device.settle(mirror, request));
     }
 
     private void change(Change change, List<MirrorId> mirrors) {
         seq++;
-        mirrors.forEach(mirror -> done(mirror, write(1, seq, change, seq - 1)));
+        mirrors.forEach(mirror -> device.change(mirror, seq, change));
         disk.forget();
     }
 
@@ -101,9 +92,7 @@ class ReturningMirrorTest {
         long copied = 0;
         while (!stale.isEmpty()) {
             int page = stale.pages().getFirst();
-            StoreRequest read = new StoreRequest.ReadImage(page, stale.mask(page));
-            PageImage image =
-                    assertInstanceOf(StoreAnswer.Image.class, device.settle(M1, read)).image();
+            PageImage image = device.image(M1, page, stale.mask(page));
             append(new JournalRecord.CopyPage(image));
             stale.removePage(page, image.mask());
             copied += image.data().blocks();
@@ -112,7 +101,7 @@ class ReturningMirrorTest {
     }
 
     private void append(JournalRecord record) {
-        done(M2, new StoreRequest.Append(record));
+        device.append(M2, record);
         disk.forget();
     }
 }

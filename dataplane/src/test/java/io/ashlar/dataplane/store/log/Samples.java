@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store.log;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -11,18 +12,23 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
+import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /** Test values that the store's tests share. */
 public final class Samples {
@@ -37,6 +43,10 @@ public final class Samples {
     /** Returns the identity for a file system that does not expose its mount. */
     static PageCacheIdentity boot(String id) {
         return new PageCacheIdentity(id, "");
+    }
+
+    static DeviceEnvironment environment(String bootId, LongSupplier salts) {
+        return new DeviceEnvironment(boot(bootId), salts);
     }
 
     public static MirrorLabel label(long extent, long blocks) {
@@ -71,7 +81,7 @@ public final class Samples {
     }
 
     static StoreRequest.Append write(long epoch, long seq, long first, Payload payload) {
-        return write(epoch, seq, new Change.Data(range(first, payload.blocks()), payload), 0);
+        return write(epoch, seq, data(first, payload), 0);
     }
 
     static StoreRequest.Append write(long epoch, long seq, Change change, long floor) {
@@ -83,13 +93,37 @@ public final class Samples {
         return write(epoch, seq, new Change.Zero(range, trim), 0);
     }
 
+    static Change.Data data(long first, Payload payload) {
+        return new Change.Data(range(first, payload.blocks()), payload);
+    }
+
+    /** Returns a resync's copy of the first blocks of a page. */
+    static StoreRequest.Append copy(int page, int blocks) {
+        int[] indexes = IntStream.range(0, blocks).toArray();
+        byte[] kinds = TestValues.filled(PageImage.DATA, blocks);
+        PageImage image =
+                new PageImage(page, indexes, new long[blocks], kinds, payload(page, blocks));
+        return new StoreRequest.Append(new JournalRecord.CopyPage(image));
+    }
+
     static BlockRange range(long first, int count) {
         return new BlockRange(first, count);
+    }
+
+    public static void format(Path directory, String size) {
+        DeviceFormat.format(directory, DEVICE, CLUSTER, ByteSize.parse(size));
     }
 
     /** Formats a device with sectors of 512 bytes. */
     static void format(DeviceFiles files, long capacity, int segmentBytes) throws IOException {
         DeviceFormat.format(files, new Superblock(DEVICE, CLUSTER, capacity, segmentBytes, 512));
+    }
+
+    /** Also extends the log to the capacity, so that the file does not grow during a test. */
+    static void formatAtFullSize(DeviceFiles files, long capacity, int segmentBytes)
+            throws IOException {
+        format(files, capacity, segmentBytes);
+        files.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), capacity - 1);
     }
 
     static LogStore open(Path directory, FaultyFiles.Fault fault, LogOptions options)

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.BatchReader;
@@ -127,10 +126,10 @@ final class ScatteredReadsTest {
 
     @BeforeEach
     void open() throws IOException {
-        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("64MiB"));
+        Samples.format(directory, "64MiB");
         store = Samples.open(directory, fault, LogOptions.DEFAULT);
         client = new BlockingClient(store);
-        client.done(M1, new StoreRequest.Create(Samples.label(1, Blocks.PER_PAGE)));
+        client.create(M1, 1, Blocks.PER_PAGE);
     }
 
     @AfterEach
@@ -223,7 +222,7 @@ final class ScatteredReadsTest {
         long last = ranges().getFirst();
         wrongDirectly = at -> at == last;
         failsBuffered = wrongDirectly;
-        StoreAnswer answer = client.ask(M1, new StoreRequest.Read(range(0, BLOCKS)));
+        StoreAnswer answer = client.settle(M1, new StoreRequest.Read(range(0, BLOCKS)));
         assertArrayEquals(
                 new long[] {BLOCKS - 1}, assertInstanceOf(StoreAnswer.Corrupt.class, answer).bad());
     }
@@ -236,7 +235,7 @@ final class ScatteredReadsTest {
         store.submit(M1, new StoreRequest.Read(range(0, BLOCKS)), read::complete);
         assertTrue(submitted.join());
 
-        client.done(M2, new StoreRequest.Create(Samples.label(2, Blocks.PER_PAGE)));
+        client.create(M2, 2, Blocks.PER_PAGE);
         client.done(M2, Samples.write(1, 1, 0, payload(1, 1)));
         client.done(M2, new StoreRequest.Sync());
         assertFalse(read.isDone());

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.LoopDisk;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -53,7 +52,7 @@ class ShutDownFileSystemTest {
 
     private LogStore newDeviceOnExt4() throws IOException {
         mountOne("ext4");
-        DeviceFormat.format(disk, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
+        Samples.format(disk, "32MiB");
         return LogStore.open(disk, Samples.CLUSTER);
     }
 
@@ -68,7 +67,7 @@ class ShutDownFileSystemTest {
     void makesTheMirrorsSuspect() throws Throwable {
         try (LogStore store = newDeviceOnExt4()) {
             BlockingClient client = new BlockingClient(store);
-            client.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+            client.create(Samples.M1, 1, 1000);
             client.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
             client.done(Samples.M1, new StoreRequest.Sync());
             client.done(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
@@ -87,7 +86,7 @@ class ShutDownFileSystemTest {
         try (LogStore store = newDeviceOnExt4()) {
             BlockingClient client = new BlockingClient(store);
             store.expectReads(Samples.M1, false);
-            client.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+            client.create(Samples.M1, 1, 1000);
             client.done(Samples.M1, Samples.write(1, 1, 0, Samples.payload(1, 64)));
             shutDown();
             client.failed(Samples.M1, Samples.write(1, 2, 0, Samples.payload(2, 64)));

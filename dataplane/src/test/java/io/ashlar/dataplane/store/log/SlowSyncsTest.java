@@ -8,7 +8,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
-import io.ashlar.dataplane.store.StoreRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +50,7 @@ class SlowSyncsTest {
             this.disk = disk;
             this.device = device;
             this.mirror = mirror;
-            device.settle(mirror, new StoreRequest.Create(Samples.label(mirror.value(), BLOCKS)));
+            device.create(mirror, mirror.value(), BLOCKS);
         }
 
         void write(Change change) {
@@ -102,9 +101,7 @@ class SlowSyncsTest {
         Story(long seed) throws IOException {
             random = new Random(seed);
             Samples.format(disk, 32L << 20, 1 << 20);
-            device =
-                    BenchDevice.firstBoot(
-                            disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
+            device = BenchDevice.firstBoot(disk, BenchDevice.LARGE);
             writers =
                     List.of(
                             new Writer(disk, device, Samples.M1),

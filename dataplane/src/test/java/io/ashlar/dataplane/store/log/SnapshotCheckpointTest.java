@@ -3,10 +3,9 @@ package io.ashlar.dataplane.store.log;
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.range;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
@@ -15,14 +14,11 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.Position;
-import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.Set;
@@ -46,11 +42,10 @@ class SnapshotCheckpointTest {
 
     @Test
     void recoveryAfterAKillRestoresExactlyTheLiveVersions() throws IOException {
-        Samples.format(disk, CAPACITY, 1 << 20);
-        disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
+        Samples.formatAtFullSize(disk, CAPACITY, 1 << 20);
         Arrays.fill(now, Checksum.ZERO_BLOCK);
         BenchDevice device = open(disk);
-        done(device, new StoreRequest.Create(Samples.label(1, PAGES * Blocks.PER_PAGE)));
+        device.create(M1, 1, PAGES * Blocks.PER_PAGE);
         for (int page = 0; page < PAGES; page++) {
             write(device, page);
         }
@@ -60,7 +55,8 @@ class SnapshotCheckpointTest {
                 cut(device);
             } else if (step % 300 == 200) {
                 Set<SnapshotId> last = Set.of(cut.snapshot());
-                done(device, new StoreRequest.KeepSnapshots(last, KnownIds.below(Long.MAX_VALUE)));
+                device.done(
+                        M1, new StoreRequest.KeepSnapshots(last, KnownIds.below(Long.MAX_VALUE)));
             }
             write(device, random.nextInt(PAGES));
             device.sync();
@@ -79,31 +75,24 @@ class SnapshotCheckpointTest {
         return BenchDevice.firstBoot(from, OPTIONS);
     }
 
-    private static void done(BenchDevice device, StoreRequest request) {
-        assertEquals(new StoreAnswer.Done(), device.settle(M1, request));
-    }
-
     private void cut(BenchDevice device) {
         cut = new Cut(new SnapshotId(++seq), new Position(1, seq));
-        done(device, Samples.write(1, seq, new Change.Snapshot(cut.snapshot()), seq - 1));
+        device.change(M1, seq, new Change.Snapshot(cut.snapshot()));
         then = now.clone();
     }
 
     private void write(BenchDevice device, int page) {
         Payload payload = Samples.payload(++seq, 1);
         Change change = new Change.Data(range((long) page * Blocks.PER_PAGE, 1), payload);
-        done(device, Samples.write(1, seq, change, seq - 1));
+        device.change(M1, seq, change);
         now[page] = payload.checksums()[0];
     }
 
     private void assertContent(BenchDevice device) {
         int[] asOf = new int[PAGES];
         for (int page = 0; page < PAGES; page++) {
-            StoreRequest read =
-                    new StoreRequest.ReadAsOf(cut, range((long) page * Blocks.PER_PAGE, 1));
-            StoreAnswer answer = device.settle(M1, read);
-            asOf[page] =
-                    assertInstanceOf(StoreAnswer.Blocks.class, answer).payload().checksums()[0];
+            BlockRange first = range((long) page * Blocks.PER_PAGE, 1);
+            asOf[page] = device.readAsOf(M1, cut, first).checksums()[0];
         }
         assertArrayEquals(then, asOf);
     }

@@ -4,7 +4,6 @@ import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.range;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
@@ -15,7 +14,6 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.Position;
-import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import java.io.IOException;
 import java.util.Arrays;
@@ -50,7 +48,7 @@ class SnapshotDeletionTest {
 
     /** Creates a mirror, and writes the first block of each page. */
     private void create(int pages) {
-        done(new StoreRequest.Create(Samples.label(1, (long) pages * Blocks.PER_PAGE)));
+        device.create(M1, 1, (long) pages * Blocks.PER_PAGE);
         now = new int[pages];
         overwrite(0, pages);
     }
@@ -62,28 +60,25 @@ class SnapshotDeletionTest {
                 new LogOptions(32 << 10, 64 << 10, 128 << 10, 0, 16, 1));
     }
 
-    private void done(StoreRequest request) {
-        assertEquals(new StoreAnswer.Done(), device.settle(M1, request));
-    }
-
     private void overwrite(int from, int to) {
         for (int page = from; page < to; page++) {
             Payload payload = Samples.payload(++seq, 1);
             Change change = new Change.Data(range((long) page * Blocks.PER_PAGE, 1), payload);
-            done(Samples.write(1, seq, change, seq - 1));
+            device.change(M1, seq, change);
             now[page] = payload.checksums()[0];
         }
     }
 
     private Cut snapshot() {
         Cut cut = new Cut(new SnapshotId(++seq), new Position(1, seq));
-        done(Samples.write(1, seq, new Change.Snapshot(cut.snapshot()), seq - 1));
+        device.change(M1, seq, new Change.Snapshot(cut.snapshot()));
         contents.put(cut, now.clone());
         return cut;
     }
 
     private void delete(Cut cut) {
-        done(
+        device.done(
+                M1,
                 new StoreRequest.KeepSnapshots(
                         Set.of(), KnownIds.only(List.of(cut.snapshot().value()))));
     }
@@ -93,11 +88,8 @@ class SnapshotDeletionTest {
         for (Cut cut : of.device().mirrors.values().iterator().next().versions.cuts()) {
             int[] found = new int[now.length];
             for (int page = 0; page < found.length; page++) {
-                StoreRequest read =
-                        new StoreRequest.ReadAsOf(cut, range((long) page * Blocks.PER_PAGE, 1));
                 found[page] =
-                        assertInstanceOf(StoreAnswer.Blocks.class, of.settle(M1, read))
-                                .payload()
+                        of.readAsOf(M1, cut, range((long) page * Blocks.PER_PAGE, 1))
                                 .checksums()[0];
             }
             assertArrayEquals(contents.get(cut), found);
@@ -143,7 +135,7 @@ class SnapshotDeletionTest {
 
     @Test
     void aPassContinuesAfterThousandsOfSkippedPages() {
-        done(new StoreRequest.Create(Samples.label(1, 3000L * Blocks.PER_PAGE)));
+        device.create(M1, 1, 3000L * Blocks.PER_PAGE);
         now = new int[3000];
         Arrays.fill(now, Checksum.ZERO_BLOCK);
         snapshot();

@@ -86,8 +86,8 @@ class SnapshotModelTest {
     void everySnapshotStaysWhatItWasOnBothMirrors(long seed) throws IOException {
         random = new Random(seed);
         Arrays.fill(now, Checksum.ZERO_BLOCK);
-        done(M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
-        done(M2, new StoreRequest.Create(Samples.label(1, BLOCKS)));
+        device.create(M1, 1, BLOCKS);
+        device.create(M2, 1, BLOCKS);
         for (int i = 0; i < STEPS; i++) {
             step();
             disk.forget();
@@ -105,7 +105,7 @@ class SnapshotModelTest {
         device =
                 new BenchDevice(
                         disk,
-                        new DeviceEnvironment(Samples.boot("boot-1"), random::nextLong),
+                        Samples.environment("boot-1", random::nextLong),
                         random.nextBoolean() ? BenchDevice.OPTIONS : BenchDevice.AHEAD);
     }
 
@@ -168,9 +168,9 @@ class SnapshotModelTest {
     /** Applies a change to every mirror that is in sync or resyncing. */
     private void change(Change change) {
         seq++;
-        done(M1, Samples.write(epoch, seq, change, seq - 1));
+        device.done(M1, Samples.write(epoch, seq, change, seq - 1));
         if (left < 0) {
-            done(M2, Samples.write(epoch, seq, change, seq - 1));
+            device.done(M2, Samples.write(epoch, seq, change, seq - 1));
         }
     }
 
@@ -179,9 +179,9 @@ class SnapshotModelTest {
         cuts.keySet().retainAll(snapshots.keySet());
         Set<SnapshotId> kept =
                 snapshots.keySet().stream().map(SnapshotId::new).collect(Collectors.toSet());
-        done(M1, new StoreRequest.KeepSnapshots(kept, KnownIds.below(nextSnapshot)));
+        device.done(M1, new StoreRequest.KeepSnapshots(kept, KnownIds.below(nextSnapshot)));
         if (random.nextBoolean()) {
-            done(M2, new StoreRequest.KeepSnapshots(kept, KnownIds.below(nextSnapshot)));
+            device.done(M2, new StoreRequest.KeepSnapshots(kept, KnownIds.below(nextSnapshot)));
         }
     }
 
@@ -199,7 +199,7 @@ class SnapshotModelTest {
                             ? new Change.Snapshot(new SnapshotId(nextSnapshot++))
                             : new Change.Data(
                                     range, Samples.payload(random.nextLong(), range.count()));
-            done(M2, Samples.write(epoch, ++own, change, left));
+            device.done(M2, Samples.write(epoch, ++own, change, left));
         }
         epoch++;
     }
@@ -209,21 +209,19 @@ class SnapshotModelTest {
         if (left >= 0) {
             stale.addAll(changed(M1));
             stale.addAll(changed(M2));
-            done(
+            device.append(
                     M2,
-                    new StoreRequest.Append(
-                            new JournalRecord.ResyncStart(
-                                    new Position(epoch, seq),
-                                    new BlockSet(stale),
-                                    List.copyOf(cuts.values()))));
+                    new JournalRecord.ResyncStart(
+                            new Position(epoch, seq),
+                            new BlockSet(stale),
+                            List.copyOf(cuts.values())));
             left = -1;
             returned++;
         } else if (!stale.isEmpty()) {
             int page = stale.pages().getFirst();
             long[] some = BlockSet.firstOf(stale.mask(page), 1 + random.nextInt(6));
-            StoreAnswer answer = device.settle(M1, new StoreRequest.ReadImage(page, some));
-            PageImage image = assertInstanceOf(StoreAnswer.Image.class, answer).image();
-            done(M2, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
+            PageImage image = device.image(M1, page, some);
+            device.append(M2, new JournalRecord.CopyPage(image));
             stale.removePage(page, image.mask());
         }
     }
@@ -239,22 +237,18 @@ class SnapshotModelTest {
         }
     }
 
-    private void done(MirrorId mirror, StoreRequest request) {
-        assertEquals(new StoreAnswer.Done(), device.settle(mirror, request));
-    }
-
     private void check(MirrorId mirror) {
         if (mirror.equals(M2) && (left >= 0 || !stale.isEmpty())) {
             return;
         }
         BlockRange all = Samples.range(0, BLOCKS);
-        assertArrayEquals(now, checksums(device.settle(mirror, new StoreRequest.Read(all))));
+        assertArrayEquals(now, device.read(mirror, all).checksums());
         List<Cut> known = new ArrayList<>(cuts.values());
         for (Cut cut : known) {
             String what = "snapshot " + cut + " on mirror " + mirror + " at change " + seq;
             assertArrayEquals(
                     snapshots.get(cut.snapshot().value()),
-                    checksums(device.settle(mirror, new StoreRequest.ReadAsOf(cut, all))),
+                    device.readAsOf(mirror, cut, all).checksums(),
                     what);
             checkChanges(mirror, cut);
         }
@@ -329,14 +323,11 @@ class SnapshotModelTest {
         return assertInstanceOf(StoreAnswer.Kinds.class, device.settle(mirror, asked)).kinds();
     }
 
-    private static int[] checksums(StoreAnswer answer) {
-        return assertInstanceOf(StoreAnswer.Blocks.class, answer).payload().checksums();
-    }
-
     /** Deletes all snapshots, and checks that all their space is freed. */
     private void giveUpAll() {
         for (MirrorId mirror : List.of(M1, M2)) {
-            done(mirror, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(nextSnapshot)));
+            device.done(
+                    mirror, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(nextSnapshot)));
         }
         for (int i = 0; i < 100; i++) {
             device.flush();

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import static io.ashlar.dataplane.store.log.DeviceClient.assertFull;
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
@@ -9,15 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.LogFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,16 +40,9 @@ class SnapshotSpaceTest {
 
     @BeforeEach
     void open() throws IOException {
-        Samples.format(disk, CAPACITY, 1 << 20);
-        // Size the file once, because this disk copies a file whenever it grows.
-        disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
-        device =
-                BenchDevice.firstBoot(
-                        disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
-        assertDone(
-                device.settle(
-                        M1,
-                        new StoreRequest.Create(Samples.label(1, (long) PAGES * Blocks.PER_PAGE))));
+        Samples.formatAtFullSize(disk, CAPACITY, 1 << 20);
+        device = BenchDevice.firstBoot(disk, BenchDevice.LARGE);
+        device.create(M1, 1, (long) PAGES * Blocks.PER_PAGE);
     }
 
     private StoreAnswer change(Change change) {
@@ -65,15 +56,8 @@ class SnapshotSpaceTest {
         assertEquals(new StoreAnswer.Done(), answer);
     }
 
-    private static void assertFull(StoreAnswer answer) {
-        assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(StoreAnswer.Failed.class, answer).code());
-    }
-
     private StoreAnswer writeTo(int page) {
-        return change(
-                new Change.Data(
-                        range((long) page * Blocks.PER_PAGE, BLOCKS_A_PAGE),
-                        payload(page, BLOCKS_A_PAGE)));
+        return change(Samples.data((long) page * Blocks.PER_PAGE, payload(page, BLOCKS_A_PAGE)));
     }
 
     /** Writes to new pages until there are this many or the device is full. */
@@ -119,8 +103,7 @@ class SnapshotSpaceTest {
             assertDone(writeTo(page));
         }
         fill(PAGES);
-        assertDone(
-                device.settle(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(100))));
+        device.done(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(100)));
         assertDone(snapshot(2));
         assertDone(writeTo(0));
     }
@@ -160,8 +143,7 @@ class SnapshotSpaceTest {
         }
         fill(PAGES);
         assertFull(writeTo(written));
-        assertDone(
-                device.settle(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(100))));
+        device.done(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(100)));
         assertDone(writeTo(written));
     }
 }

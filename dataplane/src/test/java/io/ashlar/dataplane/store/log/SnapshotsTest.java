@@ -1,9 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
 import static io.ashlar.dataplane.store.log.Samples.CLUSTER;
-import static io.ashlar.dataplane.store.log.Samples.DEVICE;
 import static io.ashlar.dataplane.store.log.Samples.M1;
-import static io.ashlar.dataplane.store.log.Samples.label;
 import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
 import static io.ashlar.dataplane.store.log.Samples.write;
@@ -15,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
@@ -51,9 +48,9 @@ class SnapshotsTest {
 
     @BeforeEach
     void format() {
-        DeviceFormat.format(directory, DEVICE, CLUSTER, ByteSize.parse("32MiB"));
+        Samples.format(directory, "32MiB");
         open();
-        client.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
+        client.create(M1, 5, BLOCKS);
     }
 
     private void open() {
@@ -79,17 +76,16 @@ class SnapshotsTest {
     }
 
     private Payload read(Cut cut, BlockRange range) {
-        StoreAnswer answer = client.ask(M1, new StoreRequest.ReadAsOf(cut, range));
-        return assertInstanceOf(StoreAnswer.Blocks.class, answer).payload();
+        return client.readAsOf(M1, cut, range);
     }
 
     private byte[] kinds(Cut cut, BlockRange range) {
-        StoreAnswer answer = client.ask(M1, new StoreRequest.SurveyAsOf(cut, range));
+        StoreAnswer answer = client.settle(M1, new StoreRequest.SurveyAsOf(cut, range));
         return assertInstanceOf(StoreAnswer.Kinds.class, answer).kinds();
     }
 
     private List<Cut> cuts() {
-        StoreAnswer answer = client.ask(M1, new StoreRequest.ListCuts());
+        StoreAnswer answer = client.settle(M1, new StoreRequest.ListCuts());
         return assertInstanceOf(StoreAnswer.Cuts.class, answer).cuts();
     }
 
@@ -131,13 +127,14 @@ class SnapshotsTest {
         client.done(
                 M1, new StoreRequest.KeepSnapshots(Set.of(later.snapshot()), KnownIds.below(9)));
         assertEquals(List.of(12L, 600L, 601L), changed(later, 3));
-        StoreAnswer refused = client.ask(M1, new StoreRequest.ListSince(cut, 1, range(0, 1000)));
+        StoreAnswer refused = client.settle(M1, new StoreRequest.ListSince(cut, 1, range(0, 1000)));
         assertEquals(
                 ErrorCode.NOT_FOUND, assertInstanceOf(StoreAnswer.Failed.class, refused).code());
     }
 
     private List<Long> changed(Cut cut, long after) {
-        StoreAnswer answer = client.ask(M1, new StoreRequest.ListSince(cut, after, range(0, 1000)));
+        StoreAnswer answer =
+                client.settle(M1, new StoreRequest.ListSince(cut, after, range(0, 1000)));
         byte[] kinds = assertInstanceOf(StoreAnswer.Kinds.class, answer).kinds();
         return LongStream.range(0, kinds.length)
                 .filter(block -> kinds[(int) block] != PageImage.ABSENT)
@@ -163,7 +160,7 @@ class SnapshotsTest {
         client.done(M1, write(1, 1, 10, payload(1, 1)));
         cut(7, 2);
         reopen();
-        StoreAnswer answer = client.ask(M1, new StoreRequest.ReadTail(1, 9, 1 << 20));
+        StoreAnswer answer = client.settle(M1, new StoreRequest.ReadTail(1, 9, 1 << 20));
         List<JournalRecord.Write> tail = assertInstanceOf(StoreAnswer.Tail.class, answer).records();
         assertEquals(2, tail.size());
         assertEquals(
@@ -178,11 +175,8 @@ class SnapshotsTest {
         Cut one = new Cut(new SnapshotId(3), new Position(1, 4));
         Cut two = new Cut(new SnapshotId(4), new Position(2, 6));
         BlockSet stale = TestValues.blocks(range(10, 2));
-        client.done(
-                M1,
-                new StoreRequest.Append(
-                        new JournalRecord.ResyncStart(
-                                new Position(2, 8), stale, List.of(one, two))));
+        client.append(
+                M1, new JournalRecord.ResyncStart(new Position(2, 8), stale, List.of(one, two)));
         client.done(M1, write(2, 9, 10, payload(9, 1)));
         assertEquals(
                 ErrorCode.NOT_FOUND,
@@ -194,13 +188,12 @@ class SnapshotsTest {
                         new long[] {3, 5, 9},
                         new byte[] {PageImage.DATA, PageImage.HOLE, PageImage.DATA},
                         payload(5, 2));
-        client.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
+        client.append(M1, new JournalRecord.CopyPage(image));
         for (int i = 0; i < 2; i++) {
             assertEquals(payload(5, 2).slice(0, 1), read(one, range(10, 1)));
             assertEquals(Payload.zeros(1), read(two, range(10, 1)));
             assertEquals(payload(5, 2).slice(1, 1), client.read(M1, range(10, 1)));
-            StoreAnswer answer = client.ask(M1, new StoreRequest.ReadImage(0, image.mask()));
-            PageImage back = assertInstanceOf(StoreAnswer.Image.class, answer).image();
+            PageImage back = client.image(M1, 0, image.mask());
             assertArrayEquals(image.indexes(), back.indexes());
             assertArrayEquals(image.seqs(), back.seqs());
             assertArrayEquals(image.kinds(), back.kinds());
@@ -217,7 +210,7 @@ class SnapshotsTest {
         cut(7, 2);
         BlockSet stale = TestValues.blocks(range(10, 2));
         JournalRecord start = new JournalRecord.ResyncStart(new Position(2, 8), stale);
-        client.done(M1, new StoreRequest.Append(start));
+        client.append(M1, start);
         assertEquals(List.of(), cuts());
         client.done(M1, write(2, 9, 10, payload(9, 1)));
         reopen();
@@ -236,7 +229,7 @@ class SnapshotsTest {
         JournalRecord start =
                 new JournalRecord.ResyncStart(
                         new Position(2, 8), new BlockSet(), List.of(deleted, missed));
-        client.done(M1, new StoreRequest.Append(start));
+        client.append(M1, start);
 
         for (int i = 0; i < 2; i++) {
             assertEquals(
@@ -250,7 +243,7 @@ class SnapshotsTest {
     @Test
     void aCopyOfNothingChangesNothing() {
         PageImage image = new PageImage(0, new int[0], new long[0], new byte[0], payload(1, 0));
-        client.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
+        client.append(M1, new JournalRecord.CopyPage(image));
         client.done(M1, write(1, 1, 10, payload(1, 1)));
         reopen();
         assertEquals(payload(1, 1), client.read(M1, range(10, 1)));
@@ -260,11 +253,9 @@ class SnapshotsTest {
     @Test
     void copiesReserveSpaceForOldVersions() {
         Cut cut = new Cut(new SnapshotId(3), new Position(1, 4));
-        client.done(
+        client.append(
                 M1,
-                new StoreRequest.Append(
-                        new JournalRecord.ResyncStart(
-                                new Position(2, 8), new BlockSet(), List.of(cut))));
+                new JournalRecord.ResyncStart(new Position(2, 8), new BlockSet(), List.of(cut)));
         PageImage image =
                 new PageImage(
                         1,
@@ -272,8 +263,8 @@ class SnapshotsTest {
                         new long[] {3},
                         new byte[] {PageImage.DATA},
                         payload(5, 1));
-        client.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
-        StoreAnswer answer = client.ask(M1, new StoreRequest.ListCuts());
+        client.append(M1, new JournalRecord.CopyPage(image));
+        StoreAnswer answer = client.settle(M1, new StoreRequest.ListCuts());
         assertEquals(0, assertInstanceOf(StoreAnswer.Cuts.class, answer).nextBytes());
     }
 
@@ -285,7 +276,7 @@ class SnapshotsTest {
             stale.add(range(page * 256, 1));
         }
         MirrorId large = new MirrorId(9);
-        client.done(large, new StoreRequest.Create(label(6, 60_000L * 256)));
+        client.create(large, 6, 60_000L * 256);
         Cut cut = new Cut(new SnapshotId(3), new Position(1, 4));
         JournalRecord start =
                 new JournalRecord.ResyncStart(new Position(2, 8), stale, List.of(cut));

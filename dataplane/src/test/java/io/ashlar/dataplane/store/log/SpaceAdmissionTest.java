@@ -6,7 +6,6 @@ import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
@@ -17,7 +16,6 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
-import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -28,7 +26,6 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,15 +52,9 @@ final class SpaceAdmissionTest {
     void open() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         Samples.format(disk, 32 * MIB, 1 << 20);
-        device =
-                BenchDevice.firstBoot(
-                        disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
-        done(M1, new StoreRequest.Create(Samples.label(1, 1 << 16)));
-        done(M2, new StoreRequest.Create(Samples.label(2, 1 << 16)));
-    }
-
-    private void done(MirrorId mirror, StoreRequest request) {
-        assertInstanceOf(StoreAnswer.Done.class, device.settle(mirror, request));
+        device = BenchDevice.firstBoot(disk, BenchDevice.LARGE);
+        device.create(M1, 1, 1 << 16);
+        device.create(M2, 2, 1 << 16);
     }
 
     /** Returns false if the device has no space for the request. */
@@ -85,7 +76,7 @@ final class SpaceAdmissionTest {
     /** Writes to a mirror's next unwritten blocks. */
     private boolean write(MirrorId mirror) {
         long end = ends.getOrDefault(mirror, 0L);
-        boolean stored = change(mirror, new Change.Data(range(end, BLOCKS), payload(end, BLOCKS)));
+        boolean stored = change(mirror, Samples.data(end, payload(end, BLOCKS)));
         ends.put(mirror, stored ? end + BLOCKS : end);
         return stored;
     }
@@ -125,17 +116,11 @@ final class SpaceAdmissionTest {
     private void startResync(BlockRange missed) {
         Position start = new Position(1, seqs.getOrDefault(M2, 0L));
         BlockSet stale = TestValues.blocks(missed);
-        done(M2, new StoreRequest.Append(new JournalRecord.ResyncStart(start, stale)));
+        device.append(M2, new JournalRecord.ResyncStart(start, stale));
     }
 
     private boolean copy(int page) {
-        int[] indexes = new int[BLOCKS];
-        Arrays.setAll(indexes, i -> i);
-        byte[] kinds = new byte[BLOCKS];
-        Arrays.fill(kinds, PageImage.DATA);
-        PageImage image =
-                new PageImage(page, indexes, new long[BLOCKS], kinds, payload(page, BLOCKS));
-        return stored(M2, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
+        return stored(M2, Samples.copy(page, BLOCKS));
     }
 
     /** Copies pages until one is refused, and returns the free space that is left. */

@@ -15,9 +15,7 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
-import io.ashlar.dataplane.store.log.format.LogFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,10 +31,8 @@ final class StaleListLimitTest {
 
     @BeforeEach
     void startAsManyAsFit() throws IOException {
-        Samples.format(disk, CAPACITY, 2 << 20);
-        // Size the file once, because this disk copies a file whenever it grows.
-        disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
-        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5));
+        Samples.formatAtFullSize(disk, CAPACITY, 2 << 20);
+        device = new BenchDevice(disk, Samples.environment("boot-1", () -> 5));
         for (int mirror = 1; mirror <= AT_ONCE; mirror++) {
             assertTrue(starts(mirror, EXTENT_BLOCKS));
         }

@@ -3,7 +3,6 @@ package io.ashlar.dataplane.store.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.dataplane.journal.Position;
-import io.ashlar.dataplane.store.StoreRequest;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
@@ -36,21 +35,20 @@ class StaleRecordsTest {
     private Position lastAfterTwoCrashes(LongSupplier salts) throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         Samples.format(disk, 8L * SEGMENT, SEGMENT);
-        BenchDevice device =
-                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), salts));
-        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
+        BenchDevice device = new BenchDevice(disk, Samples.environment("boot-1", salts));
+        device.create(Samples.M1, 5, 600);
         disk = disk.settled();
-        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), salts));
-        device.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
-        device.settle(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
+        device = new BenchDevice(disk, Samples.environment("boot-1", salts));
+        device.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
+        device.done(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
 
         disk = crashed(disk, (write, units) -> write == 0 ? 0 : units);
-        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-2"), salts));
+        device = new BenchDevice(disk, Samples.environment("boot-2", salts));
         assertEquals(Position.START, device.recovered().getFirst().last());
-        device.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(3, 1)));
+        device.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(3, 1)));
 
         disk = crashed(disk, ForgetfulDisk.ALL);
-        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-3"), salts));
+        device = new BenchDevice(disk, Samples.environment("boot-3", salts));
         return device.recovered().getFirst().last();
     }
 
