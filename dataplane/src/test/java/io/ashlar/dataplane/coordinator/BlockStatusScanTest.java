@@ -39,17 +39,7 @@ class BlockStatusScanTest {
     }
 
     private Reply<List<Allocation>> reply() {
-        return new Reply<>() {
-            @Override
-            public void done(List<Allocation> runs) {
-                answer.addAll(runs);
-            }
-
-            @Override
-            public void failed(ErrorCode code, String message) {
-                failures.add(code);
-            }
-        };
+        return Reply.of(answer::addAll, (code, _) -> failures.add(code));
     }
 
     @Test

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
  * new epoch must start in the history at the point of divergence. Otherwise a returning mirror
  * would appear to share the changes that only the promoted mirror has.
  */
-final class BranchPointTest implements CoordinatorPort {
+final class BranchPointTest implements QuietPort {
 
     private static final MirrorId LOST = new MirrorId(1);
     private static final MirrorId CHOSEN = new MirrorId(2);
@@ -178,22 +178,4 @@ final class BranchPointTest implements CoordinatorPort {
             proposed.add(activate);
         }
     }
-
-    @Override
-    public void taken(Command.SnapshotTaken snapshot) {}
-
-    @Override
-    public void advance(Command.AdvanceSnapshot step) {}
-
-    @Override
-    public void giveUp(Command.GiveUpSnapshot snapshot) {}
-
-    @Override
-    public void serving() {}
-
-    @Override
-    public void resigned(String why) {}
-
-    @Override
-    public void noted(Note note) {}
 }

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
+import static org.junit.jupiter.api.Assertions.fail;
+
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
@@ -531,20 +533,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     /** Reads some blocks. */
     List<Payload> read(long first, int count) {
         List<Payload> answer = new ArrayList<>();
-        coordinator.read(
-                first,
-                count,
-                new Reply<>() {
-                    @Override
-                    public void done(Payload payload) {
-                        answer.add(payload);
-                    }
-
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        throw new AssertionError(message);
-                    }
-                });
+        coordinator.read(first, count, Reply.of(answer::add, (_, message) -> fail(message)));
         return answer;
     }
 

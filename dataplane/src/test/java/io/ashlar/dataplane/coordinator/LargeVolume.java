@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * The coordinator of a volume with many extents of 16 GiB. Each extent has a member, and a new
  * mirror on another server. The mirrors are scripted, and answer in the next step.
  */
-final class LargeVolume implements CoordinatorPort {
+final class LargeVolume implements QuietPort {
 
     static final ServerId TARGET = new ServerId("target");
 
@@ -214,22 +214,4 @@ final class LargeVolume implements CoordinatorPort {
         answers.add(() ->
                 coordinator.changed(change, new Answer.MemberResult(true, EPOCH, List.of(after))));
     }
-
-    @Override
-    public void taken(Command.SnapshotTaken snapshot) {}
-
-    @Override
-    public void advance(Command.AdvanceSnapshot step) {}
-
-    @Override
-    public void giveUp(Command.GiveUpSnapshot snapshot) {}
-
-    @Override
-    public void serving() {}
-
-    @Override
-    public void resigned(String why) {}
-
-    @Override
-    public void noted(Note note) {}
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.volume.Done;
@@ -36,20 +35,7 @@ final class ReattachOrderingTest {
 
     private CoordinatorFixture.Outcome readBytes(long offset) {
         CoordinatorFixture.Outcome outcome = new CoordinatorFixture.Outcome();
-        bytes.read(
-                offset,
-                512,
-                new Reply<>() {
-                    @Override
-                    public void done(byte[] got) {
-                        outcome.done(Done.DONE);
-                    }
-
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        outcome.failed(code, message);
-                    }
-                });
+        bytes.read(offset, 512, Reply.then(_ -> outcome.done(Done.DONE), outcome));
         return outcome;
     }
 

@@ -110,20 +110,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
 
     private void read(long offset, int length) {
         new SnapshotAccess(reader, BlockCipher.NONE)
-                .read(
-                        offset,
-                        length,
-                        new Reply<>() {
-                            @Override
-                            public void done(byte[] bytes) {
-                                read = bytes;
-                            }
-
-                            @Override
-                            public void failed(ErrorCode code, String message) {
-                                failure = code;
-                            }
-                        });
+                .read(offset, length, Reply.of(bytes -> read = bytes, (code, _) -> failure = code));
     }
 
     private ToMirror last() {
@@ -396,17 +383,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
                 reader,
                 0,
                 4 * Blocks.SIZE,
-                new Reply<>() {
-                    @Override
-                    public void done(List<Allocation> runs) {
-                        found.addAll(runs);
-                    }
-
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        failure = code;
-                    }
-                });
+                Reply.of(found::addAll, (code, _) -> failure = code));
         if (!sent.isEmpty() && last().request() instanceof MirrorRequest.ListSince list) {
             assertEquals(seq, list.after());
             answer(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
@@ -325,17 +326,7 @@ class ForwardingTest {
                 Pair.VOLUME,
                 "v",
                 Pair.HOLDER,
-                new Reply<>() {
-                    @Override
-                    public void done(Route route) {
-                        route.volume().detach();
-                    }
-
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        throw new AssertionError(message);
-                    }
-                });
+                Reply.of(route -> route.volume().detach(), (_, message) -> fail(message)));
         AttachedVolume stays = attached();
         Pair.Got<byte[]> read = new Pair.Got<>();
         stays.read(0, 1, read);

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +31,7 @@ class HalfClosedHandshakeTest {
     @TempDir Path scratch;
 
     private final BlockingQueue<Runnable> answers = new LinkedBlockingQueue<>();
-    private TestServer server;
+    @AutoClose private TestServer server;
     private MemoryDirectory.Entry volume;
 
     @BeforeEach
@@ -43,11 +43,6 @@ class HalfClosedHandshakeTest {
         server = TestServer.limited(scratch, limits);
         volume = server.directory.add("vol", 1 << 20);
         server.directory.replies = answers::add;
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
     }
 
     /** Says this and no more, and is answered when the server knows that. */

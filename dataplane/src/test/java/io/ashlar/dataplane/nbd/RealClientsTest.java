@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,18 +20,13 @@ class RealClientsTest {
     private static final int SIZE = 48 << 20;
 
     @TempDir Path scratch;
-    private TestServer server;
+    @AutoClose private TestServer server;
     private MemoryDirectory.Entry volume;
 
     @BeforeEach
     void start() {
         server = TestServer.open(scratch);
         volume = server.directory.add("vol", SIZE);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
     }
 
     private byte[] sparseImage(Path file) throws Exception {

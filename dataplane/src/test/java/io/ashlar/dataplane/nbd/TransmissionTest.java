@@ -23,7 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +37,7 @@ class TransmissionTest {
     private static final int MAX = 32 << 20;
 
     @TempDir Path scratch;
-    private TestServer server;
+    @AutoClose private TestServer server;
     private MemoryDirectory.Entry volume;
 
     @BeforeEach
@@ -48,11 +48,6 @@ class TransmissionTest {
                         (_, name) -> name.equals("ro") ? Access.READ_ONLY : Access.READ_WRITE);
         volume = server.directory.add("vol", SIZE);
         server.directory.add("ro", SIZE);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
     }
 
     private RawClient attach(Dialect dialect) throws IOException {

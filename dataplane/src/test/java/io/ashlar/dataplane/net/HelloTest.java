@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,12 +33,7 @@ class HelloTest {
 
     private static final ClusterId OTHER = new ClusterId(new UUID(8, 9));
 
-    private final Rig rig = new Rig();
-
-    @AfterEach
-    void closeAll() {
-        rig.close();
-    }
+    @AutoClose private final Rig rig = new Rig();
 
     /** What a listener answers to these bytes before it closes. */
     private ErrorCode answer(byte[] greeting) throws IOException {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,13 +31,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class LinkTest {
 
-    private final Rig rig = new Rig();
+    @AutoClose private final Rig rig = new Rig();
     private final RandomMessages messages = new RandomMessages(5);
-
-    @AfterEach
-    void closeAll() {
-        rig.close();
-    }
 
     @Test
     void bothSidesLearnWhoTheOtherIs() {

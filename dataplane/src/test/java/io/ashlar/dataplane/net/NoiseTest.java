@@ -20,7 +20,7 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,12 +29,7 @@ import org.junit.jupiter.api.Timeout;
 class NoiseTest {
 
     private final LinkHandler<FromPeer, ToPeer> echo = new Echo();
-    private final Rig rig = new Rig();
-
-    @AfterEach
-    void closeAll() {
-        rig.close();
-    }
+    @AutoClose private final Rig rig = new Rig();
 
     @Test
     void aGoodLinkIsServedWhileOthersSendNoise() throws Exception {

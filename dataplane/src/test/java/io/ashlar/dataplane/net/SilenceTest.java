@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,15 +30,10 @@ class SilenceTest {
 
     private static final Duration SILENCE = Duration.ofMillis(500);
 
-    private final Rig rig = new Rig();
+    @AutoClose private final Rig rig = new Rig();
 
     SilenceTest() {
         rig.config = rig.config.withSilence(SILENCE);
-    }
-
-    @AfterEach
-    void closeAll() {
-        rig.close();
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,16 +31,11 @@ class DiskTroubleTest {
     private static final int SIZE = 8 << 20;
 
     @TempDir private static Path directory;
-    private static TestCluster cluster;
+    @AutoClose private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
         cluster = new TestCluster(directory, ServerSetup::scrubContinuously);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     /** Flips one bit of a block in the log of a server's device. */

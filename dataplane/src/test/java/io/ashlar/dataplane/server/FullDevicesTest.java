@@ -9,7 +9,7 @@ import io.ashlar.dataplane.TestValues;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,18 +29,13 @@ class FullDevicesTest {
     private static final int BALLAST = 64 * MIB;
 
     @TempDir private static Path directory;
-    private static TestCluster cluster;
+    @AutoClose private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
         cluster = new TestCluster(directory, FullDevicesTest::setUp);
         cluster.createVolume("small", SMALL);
         cluster.createVolume("ballast", BALLAST);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     private static void setUp(ServerSetup server) {

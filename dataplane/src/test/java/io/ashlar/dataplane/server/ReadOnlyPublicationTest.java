@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.Proxies;
 import io.ashlar.dataplane.server.attach.ReadOnlyVolume;
 import io.ashlar.dataplane.server.attach.VolumeLookup;
 import io.ashlar.dataplane.volume.AttachedVolume;
@@ -17,8 +18,6 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,10 +53,7 @@ class ReadOnlyPublicationTest {
 
     @Test
     void aReadersFlushDoesNotReachTheCoordinator() {
-        AttachedVolume coordinator =
-                proxy(
-                        AttachedVolume.class,
-                        (_, method, _) -> fail(method.getName() + " was called"));
+        AttachedVolume coordinator = Proxies.unused(AttachedVolume.class);
         List<Done> replies = new ArrayList<>();
 
         new ReadOnlyVolume(coordinator).flush(Reply.of(replies::add, (_, why) -> fail(why)));
@@ -69,16 +65,11 @@ class ReadOnlyPublicationTest {
     void aReadersPathIsRegisteredSoThatItLearnsItsStateAndTheSize() {
         List<Object> passed = new ArrayList<>();
         AttachedVolume coordinator =
-                proxy(AttachedVolume.class, (_, _, arguments) -> passed.add(arguments[0]));
-        HostPath path = proxy(HostPath.class, (_, method, _) -> fail(method.getName()));
+                Proxies.of(AttachedVolume.class, (_, _, arguments) -> passed.add(arguments[0]));
+        HostPath path = Proxies.unused(HostPath.class);
 
         new ReadOnlyVolume(coordinator).arrive(path, Reply.of(_ -> {}, (_, why) -> fail(why)));
 
         assertSame(path, passed.getFirst());
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

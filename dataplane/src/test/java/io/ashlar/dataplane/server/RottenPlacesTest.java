@@ -37,7 +37,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -72,7 +72,7 @@ class RottenPlacesTest {
     private static final int ROTTEN_PAYLOADS = 2;
 
     @TempDir private static Path directory;
-    private static TestCluster cluster;
+    @AutoClose private static TestCluster cluster;
     private static final Map<Damage, DeviceRow> BEFORE = new EnumMap<>(Damage.class);
     private static final Map<Damage, DeviceRow> AFTER = new EnumMap<>(Damage.class);
     private static final Map<Damage, String> WRONG = new EnumMap<>(Damage.class);
@@ -116,11 +116,6 @@ class RottenPlacesTest {
             client.close();
         }
         cluster.stop(VICTIM);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     /** The victim has a device for each volume, with few pages of maps in memory. */

@@ -6,16 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
-import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
-import io.ashlar.dataplane.lease.CopyShare;
-import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.Timing;
@@ -70,23 +66,7 @@ final class MirrorActivityTest {
         EventLoopGroup loops = Transport.best().loops(1);
         try (LogStore device = LogStore.open(directory, CLUSTER)) {
             Devices devices = new Devices(List.of(device));
-            Local local =
-                    new Local(
-                            CLUSTER,
-                            new ServerId("here"),
-                            7,
-                            Timing.DEFAULT,
-                            new CopyShare(1 << 30),
-                            MasterKeys.NONE);
-            Shard shard =
-                    new Shard(
-                            0,
-                            loops.next(),
-                            local,
-                            devices,
-                            (_, _, _, _) -> () -> {},
-                            new SilentControlPlane(),
-                            (_, _) -> {});
+            Shard shard = OneMirrorVolume.isolatedShard(loops.next(), Timing.DEFAULT, devices);
             StoredMirror stored =
                     new StoredMirror(
                             MIRROR, LABEL, Standing.NEW, Position.START, new BlockSet(), List.of());

@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,5 +55,20 @@ final class OneMirrorVolume {
     static Local local(Timing timing, MasterKeys keys) {
         ClusterId cluster = TestValues.CLUSTER;
         return new Local(cluster, new ServerId("here"), 7, timing, new CopyShare(1 << 30), keys);
+    }
+
+    /**
+     * Returns a shard of that server which reaches neither other servers nor the metadata group.
+     */
+    static Shard isolatedShard(EventLoop loop, Timing timing, Devices devices) {
+        Local local = local(timing, MasterKeys.NONE);
+        return new Shard(
+                0,
+                loop,
+                local,
+                devices,
+                (_, _, _, _) -> () -> {},
+                new SilentControlPlane(),
+                (_, _) -> {});
     }
 }

@@ -2,7 +2,6 @@ package io.ashlar.dataplane.shard;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
 import io.netty.channel.EventLoopGroup;
@@ -22,16 +21,8 @@ final class PausedShardTest {
     void doesNotMakeUpForTheTicksItMissed() throws Exception {
         EventLoopGroup loops = Transport.best().loops(1);
         Duration second = Duration.ofSeconds(1);
-        Shard shard =
-                new Shard(
-                        0,
-                        loops.next(),
-                        OneMirrorVolume.local(
-                                Timing.of(second, second, second, second), MasterKeys.NONE),
-                        new Devices(List.of()),
-                        (server, index, loop, handler) -> () -> {},
-                        new SilentControlPlane(),
-                        (_, _) -> {});
+        Timing timing = Timing.of(second, second, second, second);
+        Shard shard = OneMirrorVolume.isolatedShard(loops.next(), timing, new Devices(List.of()));
         try {
             shard.start();
             long woken =

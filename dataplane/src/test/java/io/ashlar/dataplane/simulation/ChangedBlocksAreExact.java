@@ -3,7 +3,6 @@ package io.ashlar.dataplane.simulation;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.coordinator.SnapshotReader;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.volume.Allocation;
@@ -174,16 +173,10 @@ final class ChangedBlocksAreExact {
     }
 
     private static <T> Reply<T> reply(Consumer<T> then) {
-        return new Reply<>() {
-            @Override
-            public void done(T result) {
-                then.accept(result);
-            }
-
-            @Override
-            public void failed(ErrorCode code, String message) {
-                throw new Violation(NAME, code + ": " + message);
-            }
-        };
+        return Reply.of(
+                then,
+                (code, message) -> {
+                    throw new Violation(NAME, code + ": " + message);
+                });
     }
 }

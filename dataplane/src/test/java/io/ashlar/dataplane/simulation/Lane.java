@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.simulation;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Done;
@@ -199,17 +198,9 @@ final class Lane {
     }
 
     private <T> Reply<T> reply(ClientConnection to, Attempt attempt, Reading<T> reading) {
-        return new Reply<>() {
-            @Override
-            public void done(T got) {
-                answered(to, attempt, reading.of(got));
-            }
-
-            @Override
-            public void failed(ErrorCode code, String message) {
-                answered(to, attempt, new Result.Failed(code, message));
-            }
-        };
+        return Reply.of(
+                got -> answered(to, attempt, reading.of(got)),
+                (code, message) -> answered(to, attempt, new Result.Failed(code, message)));
     }
 
     private void answered(ClientConnection to, Attempt attempt, Result result) {

@@ -18,7 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -33,7 +33,7 @@ class AuthenticatedQueueTest {
 
     private final Path file;
     private final SecretsFile secrets;
-    private final NvmeTestServer server;
+    @AutoClose private final NvmeTestServer server;
     private final String subsystem;
     private final ChapHost host;
     private final ChapHost stranger;
@@ -46,11 +46,6 @@ class AuthenticatedQueueTest {
         subsystem = server.add(1 << 20).nqn().toString();
         host = new ChapHost(subsystem, SECRET, CONTROLLER_SECRET);
         stranger = new ChapHost(subsystem, CONTROLLER_SECRET, "");
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
     }
 
     /** Connects a queue, which must be told to authenticate, and returns the controller's id. */

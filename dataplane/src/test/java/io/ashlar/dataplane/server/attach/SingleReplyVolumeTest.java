@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.Proxies;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.DelegatingVolume;
 import io.ashlar.dataplane.volume.Done;
@@ -11,7 +12,6 @@ import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.Together;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,21 +29,17 @@ final class SingleReplyVolumeTest {
 
     /** Answers every request three times. */
     private static AttachedVolume repeating() {
-        return (AttachedVolume)
-                Proxy.newProxyInstance(
-                        AttachedVolume.class.getClassLoader(),
-                        new Class<?>[] {AttachedVolume.class},
-                        (_, _, arguments) -> {
-                            if (arguments != null) {
-                                Reply<?> reply = (Reply<?>) arguments[arguments.length - 1];
-                                reply.failed(ErrorCode.UNAVAILABLE, "first");
-                                Reply.class
-                                        .getMethod("done", Object.class)
-                                        .invoke(reply, Done.DONE);
-                                reply.failed(ErrorCode.IO, "third");
-                            }
-                            return new ExportInfo("db", 4096, Optional.empty());
-                        });
+        return Proxies.of(
+                AttachedVolume.class,
+                (_, _, arguments) -> {
+                    if (arguments != null) {
+                        Reply<?> reply = (Reply<?>) arguments[arguments.length - 1];
+                        reply.failed(ErrorCode.UNAVAILABLE, "first");
+                        Reply.class.getMethod("done", Object.class).invoke(reply, Done.DONE);
+                        reply.failed(ErrorCode.IO, "third");
+                    }
+                    return new ExportInfo("db", 4096, Optional.empty());
+                });
     }
 
     @Test

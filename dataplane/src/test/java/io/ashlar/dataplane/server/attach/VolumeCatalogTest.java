@@ -53,17 +53,12 @@ final class VolumeCatalogTest {
         Placements none = new Placements(List.of());
         new VolumeCatalog(client, none, new VolumeOpener(none))
                 .list(
-                        new Reply<>() {
-                            @Override
-                            public void done(List<ExportInfo> found) {
-                                names.complete(found.stream().map(ExportInfo::name).toList());
-                            }
-
-                            @Override
-                            public void failed(ErrorCode code, String message) {
-                                names.completeExceptionally(new AssertionError(message));
-                            }
-                        });
+                        Reply.of(
+                                found ->
+                                        names.complete(
+                                                found.stream().map(ExportInfo::name).toList()),
+                                (_, message) ->
+                                        names.completeExceptionally(new AssertionError(message))));
         assertEquals(List.of("free", "unpublished"), names.get(9, TimeUnit.SECONDS));
     }
 

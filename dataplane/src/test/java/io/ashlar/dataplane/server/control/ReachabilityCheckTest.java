@@ -4,15 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.Proxies;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.net.LinkHandler;
 import io.ashlar.dataplane.net.PeerLink;
-import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +81,7 @@ class ReachabilityCheckTest {
         check.poll(living(1), 0);
         call().failed("Connection refused");
         check.poll(living(1), SECOND);
-        call().up(new NoLink());
+        call().up(Proxies.unused(NoLink.class));
         assertEquals(List.of(), check.unreached(60 * SECOND));
         assertEquals(2, ended);
 
@@ -112,45 +111,5 @@ class ReachabilityCheckTest {
         assertEquals(2, ended);
     }
 
-    /** A link stub that is never used. */
-    private static final class NoLink implements PeerLink<ToPeer> {
-        private static UnsupportedOperationException unused() {
-            return new UnsupportedOperationException("only its coming up counts");
-        }
-
-        @Override
-        public Identity peer() {
-            throw unused();
-        }
-
-        @Override
-        public int shard() {
-            throw unused();
-        }
-
-        @Override
-        public EventLoop loop() {
-            throw unused();
-        }
-
-        @Override
-        public void send(ToPeer message) {
-            throw unused();
-        }
-
-        @Override
-        public boolean keepsSnapshots() {
-            return true;
-        }
-
-        @Override
-        public boolean callsRoll() {
-            throw unused();
-        }
-
-        @Override
-        public void close(String reason) {
-            throw unused();
-        }
-    }
+    private interface NoLink extends PeerLink<ToPeer> {}
 }

@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,17 +37,12 @@ final class MirrorRollbackCheckTest {
 
     private final Notices notices = new Notices();
     private final List<Query> queries = new ArrayList<>();
-    private LogStore device;
+    @AutoClose private LogStore device;
 
     @BeforeEach
     void open(@TempDir Path directory) {
         Samples.format(directory, "32MiB");
         device = LogStore.open(directory, CLUSTER);
-    }
-
-    @AfterEach
-    void close() {
-        device.close();
     }
 
     private MirrorRollbackCheck check(Answer answer) {

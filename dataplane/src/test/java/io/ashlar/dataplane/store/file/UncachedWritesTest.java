@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,7 @@ final class UncachedWritesTest {
     private final byte[] model = new byte[SIZE];
     private final Random random = new Random(1);
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(2 * MOST).alignedSlice(4096);
-    private DirectoryFiles files;
+    @AutoClose private DirectoryFiles files;
     private DeviceFile file;
     private WriteBehind uncached;
 
@@ -42,11 +42,6 @@ final class UncachedWritesTest {
         files = DirectoryFiles.hold(directory);
         file = files.create("log");
         uncached = file.uncached();
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        files.close();
     }
 
     private ByteBuffer fresh(int at, int length) {

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +29,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
     private static final StoreRequest SYNC = new StoreRequest.Sync();
     private static final long SLOW_NANOS = 20_000_000;
 
-    private LogStore store;
+    @AutoClose private LogStore store;
     private long seq;
     private boolean hasTime;
     private boolean refuses;
@@ -41,11 +41,6 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
         Samples.format(directory, "256MiB");
         store = Samples.open(directory, this, LogOptions.DEFAULT);
         new BlockingClient(store).create(Samples.M1, 1, 512);
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Override

@@ -156,14 +156,7 @@ class CrashEnumerationTest {
     }
 
     private static FaultyFiles.Fault withoutSync(String... names) {
-        return new FaultyFiles.Fault() {
-            @Override
-            public void sync(String name, DeviceFile file) throws IOException {
-                if (!List.of(names).contains(name)) {
-                    file.sync();
-                }
-            }
-        };
+        return FaultyFiles.Fault.withoutSync(List.of(names)::contains);
     }
 
     /** Delays the newest write to the log until the next write or sync. */

@@ -8,7 +8,6 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.store.file.DeviceFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -30,18 +29,8 @@ class DeviceResizeTest {
     @ParameterizedTest
     @ValueSource(strings = {"device-a", "device-"})
     void aPlantedLackOfSyncsIsFound(String unsynced) throws IOException {
-        assertTrue(
-                firstViolation(
-                                new FaultyFiles.Fault() {
-                                    @Override
-                                    public void sync(String name, DeviceFile file)
-                                            throws IOException {
-                                        if (!name.startsWith(unsynced)) {
-                                            file.sync();
-                                        }
-                                    }
-                                })
-                        .isPresent());
+        FaultyFiles.Fault fault = FaultyFiles.Fault.withoutSync(name -> name.startsWith(unsynced));
+        assertTrue(firstViolation(fault).isPresent());
     }
 
     /** Grows a device that has crashed, and cuts the power after each file operation. */

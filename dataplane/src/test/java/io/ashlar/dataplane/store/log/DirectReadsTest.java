@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.Proxies;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.ReadLoop;
 import io.ashlar.dataplane.store.StoreAnswer;
@@ -28,8 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +45,7 @@ final class DirectReadsTest {
             new StoreAnswer.Failed(ErrorCode.IO, "repeated on the device thread");
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
-    private final DiskReads diskReads = new DiskReads("test", 4);
+    @AutoClose private final DiskReads diskReads = new DiskReads("test", 4);
     private final Queue<Started> started = new ArrayDeque<>();
     private long seq;
     private BenchDevice device;
@@ -53,28 +53,6 @@ final class DirectReadsTest {
 
     /** A direct read, with the bytes that the disk had when it began. */
     private record Started(MemorySegment bytes, AsyncReader.Listener ended) {}
-
-    private static final class UnusedLoop implements ReadLoop {
-        @Override
-        public void execute(Runnable task) {
-            throw new AssertionError();
-        }
-
-        @Override
-        public boolean watch(int eventDescriptor, Runnable signalled, Runnable closed) {
-            throw new AssertionError();
-        }
-
-        @Override
-        public void lendSoon(Runnable call, Runnable declined) {
-            throw new AssertionError();
-        }
-
-        @Override
-        public <T> T shared(Class<T> type, Function<ReadLoop, T> create) {
-            throw new AssertionError();
-        }
-    }
 
     @BeforeEach
     void open() throws IOException {
@@ -95,11 +73,6 @@ final class DirectReadsTest {
         write(10, payload(1, 2));
     }
 
-    @AfterEach
-    void close() {
-        diskReads.close();
-    }
-
     private void write(long first, Payload data) {
         seq++;
         Change change = Samples.data(first, data);
@@ -113,7 +86,7 @@ final class DirectReadsTest {
                         M1,
                         new StoreRequest.Read(range(10, count)),
                         answer::complete,
-                        new UnusedLoop()));
+                        Proxies.unused(ReadLoop.class)));
         return answer;
     }
 

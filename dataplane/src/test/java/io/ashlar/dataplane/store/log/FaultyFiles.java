@@ -10,6 +10,7 @@ import io.ashlar.dataplane.store.file.WriteBehind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Wraps a device's files to inject faults and planted bugs. */
 final class FaultyFiles implements DeviceFiles {
@@ -18,6 +19,18 @@ final class FaultyFiles implements DeviceFiles {
     interface Fault {
 
         Fault NONE = new Fault() {};
+
+        /** Skips the syncs of the files whose names match. */
+        static Fault withoutSync(Predicate<String> skipped) {
+            return new Fault() {
+                @Override
+                public void sync(String name, DeviceFile file) throws IOException {
+                    if (!skipped.test(name)) {
+                        file.sync();
+                    }
+                }
+            };
+        }
 
         default void write(String name, DeviceFile file, ByteBuffer source, long at)
                 throws IOException {

@@ -47,7 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +57,7 @@ class LogStoreTest {
 
     @TempDir Path directory;
     private static final long BLOCKS = 1000;
-    private LogStore store;
+    @AutoClose private LogStore store;
     private BlockingClient client;
 
     @BeforeEach
@@ -76,11 +76,6 @@ class LogStoreTest {
         store.close();
         open();
         return store.recovered().getFirst();
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     @Test

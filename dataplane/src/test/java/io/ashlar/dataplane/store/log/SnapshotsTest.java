@@ -32,7 +32,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +43,7 @@ class SnapshotsTest {
     private static final long BLOCKS = 1000;
 
     @TempDir Path directory;
-    private LogStore store;
+    @AutoClose private LogStore store;
     private BlockingClient client;
 
     @BeforeEach
@@ -61,11 +61,6 @@ class SnapshotsTest {
     private void reopen() {
         store.close();
         open();
-    }
-
-    @AfterEach
-    void close() {
-        store.close();
     }
 
     /** Takes a snapshot as change {@code seq}. */
