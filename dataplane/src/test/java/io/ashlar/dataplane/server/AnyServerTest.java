@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.TestValues;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -130,9 +128,8 @@ class AnyServerTest {
             cluster.client().submit(new Command.DeleteVolume("again", true));
             cluster.createVolume("again", SIZE);
             for (String server : List.of("server-1", "server-2")) {
-                try (NbdClient next = cluster.connect(server, "again")) {
-                    assertArrayEquals(new byte[old.length], next.read(0, old.length), server);
-                }
+                assertArrayEquals(
+                        new byte[old.length], cluster.read(server, "again", old.length), server);
             }
         }
     }
@@ -147,11 +144,7 @@ class AnyServerTest {
     }
 
     private static boolean allDevicesHold(long bytes) {
-        Answer.Servers servers = (Answer.Servers) cluster.client().ask(new Query.ListServers(true));
-        List<ServerReport.DeviceSpace> devices =
-                servers.reports().values().stream()
-                        .flatMap(report -> report.devices().stream())
-                        .toList();
+        List<ServerReport.DeviceSpace> devices = cluster.deviceSpaces();
         return devices.size() == 3
                 && devices.stream().allMatch(d -> d.usedBytes() >= bytes && d.freeBytes() > 0);
     }

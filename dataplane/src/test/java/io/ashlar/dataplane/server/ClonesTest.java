@@ -18,14 +18,11 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeView;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,33 +40,13 @@ final class ClonesTest {
 
     @TempDir private Path directory;
 
-    private static VolumeView view(TestCluster cluster, String volume) {
-        return assertInstanceOf(
-                        Answer.Volume.class, cluster.client().ask(new Query.ShowVolume(volume)))
-                .view();
-    }
-
-    private static void snapshot(TestCluster cluster, String volume, String name) {
-        Command plan =
-                new Command.PlanSnapshots(
-                        UUID.randomUUID(), List.of(new Command.WantedSnapshot(volume, name)), 0);
-        assertInstanceOf(Answer.Snapshots.class, cluster.client().submit(plan));
-        Await.until(
-                "the tables show it",
-                120,
-                () -> view(cluster, volume).snapshots().stream().allMatch(SnapshotRow::taken));
-    }
-
     /** A clone and its parent belong to different shards. */
     private static void useShards(ServerSetup server) {
         server.shards = 3;
     }
 
     private static void clone(TestCluster cluster, String volume, String snapshot, String name) {
-        Command clone =
-                new Command.CloneSnapshot(
-                        UUID.randomUUID(), volume, snapshot, name, 0, new VolumePolicy(2, 1));
-        assertInstanceOf(Answer.Volume.class, cluster.client().submit(clone));
+        cluster.cloneSnapshot(volume, snapshot, name, new VolumePolicy(2, 1));
     }
 
     @Test
@@ -80,7 +57,7 @@ final class ClonesTest {
             Arrays.fill(expected, 3 << 20, SIZE, (byte) 0);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 client.write(0, Arrays.copyOf(expected, 3 << 20));
-                snapshot(cluster, "db", "monday");
+                cluster.snapshot("db", "monday");
                 client.write(0, new byte[SIZE]);
             }
             clone(cluster, "db", "monday", "test");
@@ -99,27 +76,20 @@ final class ClonesTest {
                 assertArrayEquals(expected, client.read(0, SIZE), "after a takeover");
                 cluster.start("server-2"); // all mirrors are to have what is copied
 
-                snapshot(cluster, "test", "tuesday");
+                cluster.snapshot("test", "tuesday");
                 clone(cluster, "test", "tuesday", "second");
-                VolumeId db = view(cluster, "db").volume().id();
-                assertEquals(
-                        new Answer.Done(),
-                        cluster.client().submit(new Command.DeleteVolume("db", true, true)));
+                VolumeId db = cluster.row("db").id();
+                cluster.done(new Command.DeleteVolume("db", true, true));
                 flatten(cluster, "test");
-                try (NbdClient second = cluster.connect("server-1", "second")) {
-                    assertArrayEquals(expected, second.read(0, SIZE), "while it copies");
-                }
+                assertArrayEquals(
+                        expected, cluster.read("server-1", "second", SIZE), "while it copies");
                 Await.until(
-                        "the tables show it",
-                        120,
-                        () -> view(cluster, "test").volume().origin().isEmpty());
+                        "the tables show it", 120, () -> cluster.row("test").origin().isEmpty());
                 assertInstanceOf(
                         Answer.Volume.class,
                         cluster.client().ask(new Query.ReadVolume(db)),
                         "for 'tuesday'");
-                assertEquals(
-                        new Answer.Done(),
-                        cluster.client().submit(new Command.DeleteVolume("second", true, true)));
+                cluster.done(new Command.DeleteVolume("second", true, true));
                 cluster.client().submit(new Command.DeleteSnapshot("test", "tuesday"));
                 assertInstanceOf(
                         Answer.Rejected.class, cluster.client().ask(new Query.ReadVolume(db)));
@@ -129,17 +99,13 @@ final class ClonesTest {
     }
 
     private static void flatten(TestCluster cluster, String volume) {
-        Command flatten = new Command.FlattenVolume(view(cluster, volume).volume().id());
-        assertEquals(new Answer.Done(), cluster.client().submit(flatten));
+        Command flatten = new Command.FlattenVolume(cluster.row(volume).id());
+        cluster.done(flatten);
     }
 
     /** The bytes that all devices together report as used. */
     private static long usedBytes(TestCluster cluster) {
-        Answer.Servers servers = (Answer.Servers) cluster.client().ask(new Query.ListServers(true));
-        return servers.reports().values().stream()
-                .flatMap(report -> report.devices().stream())
-                .mapToLong(ServerReport.DeviceSpace::usedBytes)
-                .sum();
+        return cluster.deviceSpaces().stream().mapToLong(ServerReport.DeviceSpace::usedBytes).sum();
     }
 
     @Test
@@ -151,7 +117,7 @@ final class ClonesTest {
             byte[] image = TestValues.random(6, size);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 client.write(0, image);
-                snapshot(cluster, "db", "monday");
+                cluster.snapshot("db", "monday");
                 client.write(0, NbdClient.nonZero(size));
                 client.flush();
             }
@@ -159,11 +125,9 @@ final class ClonesTest {
                     "both versions are stored", 120, () -> usedBytes(cluster) >= 2 * allMirrors);
             List<String> clones = List.of("a", "b", "c");
             clones.forEach(name -> clone(cluster, "db", "monday", name));
-            VolumeId db = view(cluster, "db").volume().id();
+            VolumeId db = cluster.row("db").id();
 
-            assertEquals(
-                    new Answer.Done(),
-                    cluster.client().submit(new Command.DeleteVolume("db", true, true)));
+            cluster.done(new Command.DeleteVolume("db", true, true));
 
             Await.until(
                     "the deleted volume is trimmed",
@@ -177,12 +141,10 @@ final class ClonesTest {
                 client.write(0, new byte[size]);
                 assertArrayEquals(new byte[size], client.read(0, size), "zeros hide the parent");
             }
-            try (NbdClient client = cluster.connect("server-3", "b")) {
-                assertArrayEquals(image, client.read(0, size));
-            }
+            assertArrayEquals(image, cluster.read("server-3", "b", size));
             Await.until(
                     "one version is left", 120, () -> usedBytes(cluster) < allMirrors * 11 / 10);
-            clones.forEach(name -> assertTrue(view(cluster, name).volume().origin().isPresent()));
+            clones.forEach(name -> assertTrue(cluster.row(name).origin().isPresent()));
 
             cluster.client().submit(new Command.DeleteVolume("a", true));
             cluster.client().submit(new Command.DeleteVolume("b", true));
@@ -193,9 +155,7 @@ final class ClonesTest {
                             cluster.client().ask(new Query.ReadVolume(db))
                                             instanceof Answer.Rejected rejected
                                     && rejected.code() == ErrorCode.NOT_FOUND);
-            try (NbdClient client = cluster.connect("server-1", "c")) {
-                assertArrayEquals(image, client.read(0, size));
-            }
+            assertArrayEquals(image, cluster.read("server-1", "c", size));
         }
     }
 
@@ -215,20 +175,12 @@ final class ClonesTest {
     void aClonesLabelsHaveThePositionOfTheOriginsSnapshot() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.createVolume("db", SIZE);
-            snapshot(cluster, "db", "monday");
-            cluster.client()
-                    .submit(
-                            new Command.CloneSnapshot(
-                                    UUID.randomUUID(),
-                                    "db",
-                                    "monday",
-                                    "test",
-                                    0,
-                                    new VolumePolicy(3, 1)));
+            cluster.snapshot("db", "monday");
+            cluster.cloneSnapshot("db", "monday", "test", new VolumePolicy(3, 1));
             try (NbdClient client = cluster.connect("server-1", "test")) {
                 client.flush();
             }
-            List<ExtentCut> cuts = view(cluster, "db").snapshots().getFirst().cuts();
+            List<ExtentCut> cuts = cluster.view("db").snapshots().getFirst().cuts();
 
             Lineage lineage = labelled(cluster, "server-1").orElseThrow();
 
@@ -243,23 +195,12 @@ final class ClonesTest {
     void aClonesLabelsLoseTheOriginInTheEpochThatCopiedIt() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.createVolume("db", SIZE);
-            snapshot(cluster, "db", "monday");
-            cluster.client()
-                    .submit(
-                            new Command.CloneSnapshot(
-                                    UUID.randomUUID(),
-                                    "db",
-                                    "monday",
-                                    "test",
-                                    0,
-                                    new VolumePolicy(3, 1)));
+            cluster.snapshot("db", "monday");
+            cluster.cloneSnapshot("db", "monday", "test", new VolumePolicy(3, 1));
             try (NbdClient client = cluster.connect("server-1", "test")) {
                 client.flush();
                 flatten(cluster, "test");
-                Await.until(
-                        "it is copied",
-                        120,
-                        () -> view(cluster, "test").volume().origin().isEmpty());
+                Await.until("it is copied", 120, () -> cluster.row("test").origin().isEmpty());
             }
             Await.until("the epoch has ended", 120, () -> cluster.holder("test").isEmpty());
 

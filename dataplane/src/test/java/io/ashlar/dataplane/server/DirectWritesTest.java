@@ -7,13 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.TestValues;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import javax.management.JMException;
-import javax.management.MBeanServer;
-import javax.management.ObjectName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,21 +47,12 @@ final class DirectWritesTest {
                 for (int at = 0; at < SIZE; at += MIB) {
                     client.write(at, data);
                 }
-                Await.until("the mirror has the data", 120, () -> device("liveBytes") == SIZE);
+                Await.until(
+                        "the mirror has the data",
+                        120,
+                        () -> TestCluster.deviceMetric("liveBytes") == SIZE);
             }
-            return device("logDirectBytes");
-        }
-    }
-
-    private static long device(String attribute) {
-        try {
-            MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
-            Set<ObjectName> names = beans.queryNames(new ObjectName("ashlar:type=device,*"), null);
-            return names.isEmpty()
-                    ? -1
-                    : (Long) beans.getAttribute(names.iterator().next(), attribute);
-        } catch (JMException e) {
-            throw new AssertionError(e);
+            return TestCluster.deviceMetric("logDirectBytes");
         }
     }
 }

@@ -11,7 +11,6 @@ import io.ashlar.dataplane.server.device.KnownDevices;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.model.DeviceState;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -41,16 +40,8 @@ class DiskTroubleTest {
     /** Flips one bit of a block in the log of a server's device. */
     private static void rot(String server, byte[] content, int block) throws IOException {
         Path log = cluster.device(server).resolve("log");
-        byte[] bytes = Files.readAllBytes(log);
         int from = block << Blocks.SHIFT;
-        int at = 0;
-        while (!Arrays.equals(bytes, at, at + Blocks.SIZE, content, from, from + Blocks.SIZE)) {
-            at += 8;
-        }
-        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
-            file.seek(at + 1000);
-            file.write(bytes[at + 1000] ^ 4);
-        }
+        ServerFiles.corrupt(log, Arrays.copyOfRange(content, from, from + Blocks.SIZE), 1000);
     }
 
     /** P10: scrubbing finds the blocks although no client has the volume attached. */
@@ -58,24 +49,13 @@ class DiskTroubleTest {
     void theScrubFindsRottenBlocksAndHasThemRepaired() throws Exception {
         cluster.createVolume("rotten", SIZE);
         byte[] content = TestValues.random(1, SIZE);
-        try (NbdClient client = cluster.connect("server-1", "rotten")) {
-            client.write(0, content);
-            client.flush();
-        }
+        cluster.writeAndFlush("server-1", "rotten", content);
         rot("server-1", content, 5);
         rot("server-2", content, 5);
         rot("server-2", content, 6);
         rot("server-3", content, 2047);
 
-        Await.until(
-                "four repairs",
-                30,
-                () ->
-                        cluster.names().stream()
-                                        .mapToLong(s ->
-                                                cluster.count(s, "coordinator.blocks.repaired"))
-                                        .sum()
-                                >= 4);
+        Await.until("four repairs", 30, () -> cluster.repairedBlocks() >= 4);
         Await.until("a round more", 30, new RoundsMore(2));
         // Block 5 was bad twice: reading it for one mirror may have found the other.
         assertTrue(cluster.count("server-2", "scrub.blocks.bad") >= 1);
@@ -86,9 +66,7 @@ class DiskTroubleTest {
             }
             cluster.start(server);
         }
-        try (NbdClient client = cluster.connect("server-3", "rotten")) {
-            assertArrayEquals(content, client.read(0, SIZE));
-        }
+        assertArrayEquals(content, cluster.read("server-3", "rotten", SIZE));
     }
 
     /** A condition that holds once every server has completed this many more scrub rounds. */
@@ -142,9 +120,7 @@ class DiskTroubleTest {
                     () -> cluster.deviceRow("server-3").state() == DeviceState.FAILED);
             assertEquals(DeviceState.ONLINE, cluster.deviceRow("server-1").state());
         }
-        try (NbdClient client = cluster.connect("server-2", "lives")) {
-            assertArrayEquals(content, client.read(0, SIZE));
-        }
+        assertArrayEquals(content, cluster.read("server-2", "lives", SIZE));
         // The server restarts with a healthy device, and is resynced.
         cluster.stop("server-3");
         cluster.start("server-3");
@@ -185,9 +161,7 @@ class DiskTroubleTest {
             Await.until("three in sync", 30, () -> cluster.inSync("late") == 3);
             assertEquals(DeviceState.ONLINE, cluster.deviceRow("server-2").state());
         }
-        try (NbdClient client = cluster.connect("server-2", "late")) {
-            assertArrayEquals(content, client.read(0, SIZE));
-        }
+        assertArrayEquals(content, cluster.read("server-2", "late", SIZE));
     }
 
     /**

@@ -107,10 +107,7 @@ class EncryptedVolumeTest {
     void withoutItsKeyAVolumeIsRefusedAndStaysWhole() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, this::useKeys)) {
             create(cluster, "secret", keys);
-            try (NbdClient client = cluster.connect("server-2", "secret")) {
-                client.write(0, SECRET);
-                client.flush();
-            }
+            cluster.writeAndFlush("server-2", "secret", SECRET);
             Answer foreign = cluster.client().submit(creation("foreign", others));
             assertEquals(ErrorCode.LOCKED, assertInstanceOf(Answer.Rejected.class, foreign).code());
 

@@ -10,7 +10,6 @@ import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.VolumeRow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -39,10 +38,9 @@ class GrowingVolumeTest {
             try (NbdClient holder = cluster.connect("server-1", "v");
                     NbdClient elsewhere = cluster.connect("server-2", "v")) {
                 elsewhere.write(0, bytes(0, BEFORE));
-                assertInstanceOf(
-                        Answer.Volume.class,
-                        cluster.client().submit(new Command.GrowVolume(row(cluster).id(), AFTER)));
-                while (row(cluster).outgrown()) {
+                cluster.submit(
+                        new Command.GrowVolume(cluster.row("v").id(), AFTER), Answer.Volume.class);
+                while (cluster.row("v").outgrown()) {
                     int at = random.nextInt(BEFORE - 4096);
                     holder.write(at, bytes(at, 4096));
                     elsewhere.write(at, bytes(at, 4096));
@@ -52,9 +50,7 @@ class GrowingVolumeTest {
                 assertArrayEquals(model, elsewhere.read(0, AFTER));
             }
             cluster.stop("server-1");
-            try (NbdClient survivor = cluster.connect("server-3", "v")) {
-                assertArrayEquals(model, survivor.read(0, AFTER));
-            }
+            assertArrayEquals(model, cluster.read("server-3", "v", AFTER));
         }
     }
 
@@ -83,8 +79,8 @@ class GrowingVolumeTest {
             try (NbdClient holder = cluster.connect("server-1", "v");
                     NbdClient elsewhere = cluster.connect("server-2", "v")) {
                 elsewhere.write(0, bytes(0, BEFORE));
-                cluster.client().submit(new Command.GrowVolume(row(cluster).id(), AFTER));
-                Await.until("it has grown", 120, () -> !row(cluster).outgrown());
+                cluster.client().submit(new Command.GrowVolume(cluster.row("v").id(), AFTER));
+                Await.until("it has grown", 120, () -> !cluster.row("v").outgrown());
                 Query anew = new Query.WantReconnect("v", 77);
                 Await.until("all are let go", 120, () -> awaited(cluster, anew).isEmpty());
                 assertTrue(holder.letGo());
@@ -110,20 +106,16 @@ class GrowingVolumeTest {
             try (NbdClient client = cluster.connect("server-1", "v")) {
                 client.write(BEFORE - 512, bytes(BEFORE - 512, 512));
             }
-            cluster.client().submit(new Command.GrowVolume(row(cluster).id(), AFTER));
+            cluster.client().submit(new Command.GrowVolume(cluster.row("v").id(), AFTER));
             try (NbdClient client = cluster.connect("server-2", "v")) {
                 assertTrue(client.size() == BEFORE || client.size() == AFTER);
             }
-            Await.until("it has grown", 120, () -> !row(cluster).outgrown());
+            Await.until("it has grown", 120, () -> !cluster.row("v").outgrown());
             try (NbdClient client = cluster.connect("server-2", "v")) {
                 assertEquals(AFTER, client.size());
                 assertArrayEquals(model, client.read(0, AFTER));
             }
         }
-    }
-
-    private static VolumeRow row(TestCluster cluster) {
-        return ((Answer.Volume) cluster.client().ask(new Query.ShowVolume("v"))).view().volume();
     }
 
     private byte[] bytes(int at, int length) {

@@ -38,9 +38,7 @@ class LargeWritesTest {
                 assertFalse(isCached(cluster.device("server-3")));
             }
             cluster.stop("server-1");
-            try (NbdClient survivor = cluster.connect("server-2", "v")) {
-                assertArrayEquals(data, survivor.read(0, MIB));
-            }
+            assertArrayEquals(data, cluster.read("server-2", "v", MIB));
         }
     }
 

@@ -1,11 +1,9 @@
 package io.ashlar.dataplane.server;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -29,10 +27,6 @@ class LimitedVolumeTest {
     private static final int WRITES = 150;
 
     @TempDir private Path directory;
-
-    private static VolumeRow row(TestCluster cluster) {
-        return ((Answer.Volume) cluster.client().ask(new Query.ShowVolume("v"))).view().volume();
-    }
 
     private static Callable<Void> writes(NbdClient client, int at) {
         return () -> {
@@ -61,19 +55,16 @@ class LimitedVolumeTest {
             try (NbdClient holder = cluster.connect("server-1", "v");
                     NbdClient elsewhere = cluster.connect("server-2", "v")) {
                 holder.write(0, NbdClient.nonZero(4096));
-                VolumeRow before = row(cluster);
+                VolumeRow before = cluster.row("v");
                 VolumePolicy limited =
                         new VolumePolicy(
                                 before.policy().mirrors(),
                                 1,
                                 new VolumeLimits(IOPS, 0, Duration.ZERO));
-                assertInstanceOf(
-                        Answer.Volume.class,
-                        cluster.client()
-                                .submit(
-                                        new Command.ConfigureVolume(
-                                                before.id(), before.policy(), limited)));
-                while (row(cluster).outgrown()) {
+                cluster.submit(
+                        new Command.ConfigureVolume(before.id(), before.policy(), limited),
+                        Answer.Volume.class);
+                while (cluster.row("v").outgrown()) {
                     holder.write(0, NbdClient.nonZero(4096));
                     elsewhere.write(0, NbdClient.nonZero(4096));
                 }

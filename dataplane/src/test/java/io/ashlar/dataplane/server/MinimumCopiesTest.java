@@ -3,7 +3,6 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.Await;
@@ -40,16 +39,11 @@ final class MinimumCopiesTest {
     }
 
     private static void require(TestCluster cluster, int copies) {
-        VolumeRow row =
-                ((Answer.Volume) cluster.client().ask(new Query.ShowVolume("db"))).view().volume();
-        assertInstanceOf(
-                Answer.Volume.class,
-                cluster.client()
-                        .submit(
-                                new Command.ConfigureVolume(
-                                        row.id(),
-                                        row.policy(),
-                                        row.policy().withMinCopies(copies))));
+        VolumeRow row = cluster.row("db");
+        cluster.submit(
+                new Command.ConfigureVolume(
+                        row.id(), row.policy(), row.policy().withMinCopies(copies)),
+                Answer.Volume.class);
     }
 
     private static boolean writesWait(TestCluster cluster) {

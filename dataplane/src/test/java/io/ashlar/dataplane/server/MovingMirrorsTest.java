@@ -1,12 +1,9 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -42,12 +39,11 @@ class MovingMirrorsTest {
             cluster.start("server-4");
             try (NbdClient client = cluster.connect("server-1", "v")) {
                 client.write(0, bytes(0, SIZE));
-                done(cluster, new Command.DrainServer(new ServerId("server-2"), true));
+                cluster.done(new Command.DrainServer(new ServerId("server-2"), true));
                 writeUntilOn(cluster, client, Set.of("server-1", "server-3", "server-4"));
 
-                done(cluster, new Command.DrainServer(new ServerId("server-2"), false));
-                done(
-                        cluster,
+                cluster.done(new Command.DrainServer(new ServerId("server-2"), false));
+                cluster.done(
                         new Command.Configure(
                                 new ClusterSettings(64 << 20, Duration.ofSeconds(1))));
                 cluster.stop("server-3");
@@ -57,14 +53,8 @@ class MovingMirrorsTest {
             }
             // The new copies hold it all: the old one's server and the coordinator are gone.
             cluster.stop("server-1");
-            try (NbdClient other = cluster.connect("server-2", "v")) {
-                assertArrayEquals(model, other.read(0, SIZE));
-            }
+            assertArrayEquals(model, cluster.read("server-2", "v", SIZE));
         }
-    }
-
-    private static void done(TestCluster cluster, Command command) {
-        assertEquals(new Answer.Done(), cluster.client().submit(command));
     }
 
     private void writeUntilOn(TestCluster cluster, NbdClient client, Set<String> servers)
@@ -85,7 +75,7 @@ class MovingMirrorsTest {
 
     /** All mirrors are there, in sync, and no others are left. */
     private static boolean settled(TestCluster cluster, Set<String> servers) {
-        VolumeView view = ((Answer.Volume) cluster.client().ask(new Query.ShowVolume("v"))).view();
+        VolumeView view = cluster.view("v");
         ExtentRow row = view.extents().getFirst();
         Set<String> at =
                 view.locations().values().stream()

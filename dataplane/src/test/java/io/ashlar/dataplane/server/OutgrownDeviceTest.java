@@ -1,8 +1,6 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.TestValues;
@@ -14,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,16 +38,7 @@ class OutgrownDeviceTest {
                 new TestCluster(directory, server -> server.useOneDevice(128L * MIB))) {
             cluster.balance(true);
             drainOthers(cluster, true);
-            assertInstanceOf(
-                    Answer.Volume.class,
-                    cluster.client()
-                            .submit(
-                                    new Command.CreateVolume(
-                                            UUID.randomUUID(),
-                                            "v",
-                                            EXTENTS * EXTENT,
-                                            EXTENT,
-                                            new VolumePolicy(1, 1))));
+            cluster.createVolume("v", EXTENTS * EXTENT, EXTENT, new VolumePolicy(1, 1));
             try (NbdClient client = cluster.connect("server-1", "v")) {
                 write(client, 0, 9);
                 awaitReportedUse(cluster, 9L * EXTENTS * MIB);
@@ -90,10 +78,7 @@ class OutgrownDeviceTest {
 
     private static void drainOthers(TestCluster cluster, boolean draining) {
         for (String server : List.of("server-2", "server-3")) {
-            assertEquals(
-                    new Answer.Done(),
-                    cluster.client()
-                            .submit(new Command.DrainServer(new ServerId(server), draining)));
+            cluster.done(new Command.DrainServer(new ServerId(server), draining));
         }
     }
 

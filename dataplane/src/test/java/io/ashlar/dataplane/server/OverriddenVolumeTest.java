@@ -8,12 +8,9 @@ import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.VolumeView;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -77,9 +74,7 @@ class OverriddenVolumeTest {
             cluster.start("server-3");
             Await.until("three in sync", 60, () -> cluster.inSync("v") == 3);
             cluster.stop("server-2");
-            try (NbdClient client = cluster.connect("server-1", "v")) {
-                assertArrayEquals(old, client.read(0, old.length));
-            }
+            assertArrayEquals(old, cluster.read("server-1", "v", old.length));
         }
     }
 
@@ -99,17 +94,8 @@ class OverriddenVolumeTest {
     }
 
     private static Answer override(TestCluster cluster) {
-        VolumeView view = ((Answer.Volume) cluster.client().ask(new Query.ShowVolume("v"))).view();
-        ExtentRow row = view.extents().getFirst();
-        MirrorId chosen =
-                row.mirrors().stream()
-                        .filter(m ->
-                                Objects.requireNonNull(view.locations().get(m))
-                                        .server()
-                                        .name()
-                                        .equals("server-2"))
-                        .findFirst()
-                        .orElseThrow();
+        ExtentRow row = cluster.view("v").extents().getFirst();
+        MirrorId chosen = cluster.location("v", "server-2").mirror();
         return cluster.client()
                 .submit(
                         new Command.OverrideInSync(

@@ -3,7 +3,6 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -44,14 +43,12 @@ class PublishedVolumeTest {
     }
 
     private static String publish(TestCluster cluster, Command.PublishVolume command) {
-        Answer answer = cluster.client().submit(command);
-        VolumeView view = assertInstanceOf(Answer.Volume.class, answer, answer::toString).view();
+        VolumeView view = cluster.submit(command, Answer.Volume.class).view();
         return "v:" + view.volume().publications().of(command.node()).orElseThrow().number();
     }
 
     private static void unpublish(TestCluster cluster, String node) {
-        Answer answer = cluster.client().submit(new Command.UnpublishVolume("v", node, 0));
-        assertInstanceOf(Answer.Volume.class, answer);
+        cluster.submit(new Command.UnpublishVolume("v", node, 0), Answer.Volume.class);
     }
 
     @Test
@@ -94,9 +91,7 @@ class PublishedVolumeTest {
                 }
             }
             unpublish(cluster, "a");
-            try (NbdClient anybody = cluster.connect("server-2", "v")) {
-                assertArrayEquals(OLD, anybody.read(0, 4096));
-            }
+            assertArrayEquals(OLD, cluster.read("server-2", "v", 4096));
         }
     }
 

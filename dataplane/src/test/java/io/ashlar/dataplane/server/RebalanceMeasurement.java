@@ -2,7 +2,6 @@ package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.file.FileTree;
@@ -11,7 +10,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.NewsKind;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,8 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -72,10 +68,10 @@ final class RebalanceMeasurement {
                     .submit(
                             new Command.Configure(
                                     new ClusterSettings(BUDGET, Duration.ofMinutes(10))));
-            while (spaces(cluster).size() < 3) {
+            while (cluster.deviceSpaces().size() < 3) {
                 LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
             }
-            long usable = spaces(cluster).getFirst().freeBytes();
+            long usable = cluster.deviceSpaces().getFirst().freeBytes();
             while (clients.size() < Math.round(0.7 * usable / VOLUME)) {
                 fillVolume(cluster);
             }
@@ -120,16 +116,7 @@ final class RebalanceMeasurement {
 
     private void fillVolume(TestCluster cluster) throws IOException {
         int volume = clients.size();
-        assertInstanceOf(
-                Answer.Volume.class,
-                cluster.client()
-                        .submit(
-                                new Command.CreateVolume(
-                                        UUID.randomUUID(),
-                                        "v" + volume,
-                                        VOLUME,
-                                        EXTENT,
-                                        new VolumePolicy(3, 2))));
+        cluster.createVolume("v" + volume, VOLUME, EXTENT, new VolumePolicy(3, 2));
         clients.add(cluster.connect("server-" + (1 + volume % 3), "v" + volume));
         versions.add(new int[VOLUME / BLOCK]);
         for (int at = 0; at < VOLUME; at += MIB) {
@@ -200,15 +187,8 @@ final class RebalanceMeasurement {
                         .count();
     }
 
-    private static List<ServerReport.DeviceSpace> spaces(TestCluster cluster) {
-        return new TreeMap<>(
-                        ((Answer.Servers) cluster.client().ask(new Query.ListServers(true)))
-                                .reports())
-                .values().stream().flatMap(report -> report.devices().stream()).toList();
-    }
-
     private static List<String> fills(TestCluster cluster) {
-        return spaces(cluster).stream()
+        return cluster.deviceSpaces().stream()
                 .map(space -> "%.1f %%".formatted(100.0 * space.usedBytes() / space.usableBytes()))
                 .toList();
     }

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.dataplane.Await;
@@ -26,15 +25,7 @@ class RenamedVolumeTest {
     @TempDir private Path directory;
 
     private static void rename(TestCluster cluster, String from, String to, boolean force) {
-        Answer answer = cluster.client().submit(new Command.RenameVolume(from, to, force));
-        assertInstanceOf(Answer.Volume.class, answer, answer::toString);
-    }
-
-    private static void assertReads(
-            byte[] expected, TestCluster cluster, String server, String name) throws IOException {
-        try (NbdClient client = cluster.connect(server, name)) {
-            assertArrayEquals(expected, client.read(0, 4096));
-        }
+        cluster.submit(new Command.RenameVolume(from, to, force), Answer.Volume.class);
     }
 
     @Test
@@ -48,8 +39,8 @@ class RenamedVolumeTest {
                 Await.until("a new epoch begins", 60, () -> cluster.epoch("b") > epoch);
                 atHolder.write(0, DATA);
                 assertArrayEquals(DATA, forwarded.read(0, 4096));
-                assertReads(DATA, cluster, "server-3", "a");
-                assertReads(DATA, cluster, "server-3", "b");
+                assertArrayEquals(DATA, cluster.read("server-3", "a", 4096));
+                assertArrayEquals(DATA, cluster.read("server-3", "b", 4096));
             }
 
             Await.until("the lease is released", 60, () -> cluster.holder("b").isEmpty());
@@ -62,11 +53,11 @@ class RenamedVolumeTest {
                 cluster.silenceMetadata();
                 assertThrows(IOException.class, () -> cluster.connect("server-1", "a"));
                 assertThrows(IOException.class, () -> cluster.connect("server-2", "a"));
-                assertReads(DATA, cluster, "server-2", "b");
+                assertArrayEquals(DATA, cluster.read("server-2", "b", 4096));
                 assertArrayEquals(atHolder.read(0, 4096), forwarded.read(0, 4096));
                 cluster.endSilence();
             }
-            assertReads(new byte[4096], cluster, "server-1", "a");
+            assertArrayEquals(new byte[4096], cluster.read("server-1", "a", 4096));
 
             cluster.stop("server-3");
             cluster.start("server-3", group -> renamingAfterLookup(group, cluster));

@@ -23,7 +23,6 @@ import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -31,7 +30,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -95,12 +93,12 @@ final class RolledBackServerTest {
 
     @Test
     void anOnlyMirrorThatWasRolledBackServesAfterAnOverride() throws IOException {
-        cluster.client()
-                .submit(
-                        new Command.CreateVolume(
-                                UUID.randomUUID(), VOLUME, 8 << 20, 0, new VolumePolicy(1, 1)));
+        cluster.createVolume(VOLUME, 8 << 20, 0, new VolumePolicy(1, 1));
         MirrorId mirror = extent().mirrors().getFirst();
-        String server = Objects.requireNonNull(view().locations().get(mirror)).server().name();
+        String server =
+                Objects.requireNonNull(cluster.view(VOLUME).locations().get(mirror))
+                        .server()
+                        .name();
         write(server, 1);
         Path image = imageWhileStopped(server);
         write(server, 2);
@@ -109,18 +107,9 @@ final class RolledBackServerTest {
         cluster.start(server);
         assertThrows(IOException.class, () -> read(server));
 
-        Answer answer =
-                cluster.client()
-                        .submit(
-                                new Command.OverrideInSync(
-                                        extent().id(),
-                                        extent().setVersion(),
-                                        mirror,
-                                        "root",
-                                        "restored",
-                                        1));
-
-        assertInstanceOf(Answer.Done.class, answer);
+        cluster.done(
+                new Command.OverrideInSync(
+                        extent().id(), extent().setVersion(), mirror, "root", "restored", 1));
         assertArrayEquals(block(1), read(server));
         assertEquals(1, extent().lossyActivations());
     }
@@ -139,8 +128,7 @@ final class RolledBackServerTest {
         restore(image, "server-1");
         cluster.start("server-1");
 
-        await(() ->
-                events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
+        await(this::reportedAndResynced);
         cluster.stop("server-2");
         cluster.stop("server-3");
         assertArrayEquals(block(2), read("server-1"));
@@ -152,7 +140,7 @@ final class RolledBackServerTest {
         write("server-1", 1);
         Path clone = directory.resolve("clone");
         copy(cluster.home("server-1"), clone);
-        ServerRow before = view().servers().get(new ServerId("server-1"));
+        ServerRow before = cluster.view(VOLUME).servers().get(new ServerId("server-1"));
         System.setProperty(REGISTRATION_TIMEOUT, "4s");
 
         StorageException refused =
@@ -160,7 +148,7 @@ final class RolledBackServerTest {
 
         assertEquals(ErrorCode.HELD, refused.code());
         assertTrue(String.valueOf(refused.getMessage()).contains("is already running at"));
-        assertEquals(before, view().servers().get(new ServerId("server-1")));
+        assertEquals(before, cluster.view(VOLUME).servers().get(new ServerId("server-1")));
         assertArrayEquals(block(1), read("server-1"));
     }
 
@@ -212,38 +200,27 @@ final class RolledBackServerTest {
     }
 
     private void write(String server, int value) throws IOException {
-        try (NbdClient client = cluster.connect(server, VOLUME)) {
-            client.write(0, block(value));
-            client.flush();
-        }
+        cluster.writeAndFlush(server, VOLUME, block(value));
     }
 
     private byte[] read(String server) throws IOException {
-        try (NbdClient client = cluster.connect(server, VOLUME)) {
-            return client.read(0, 4096);
-        }
+        return cluster.read(server, VOLUME, 4096);
     }
 
     private static byte[] block(int value) {
         return TestValues.filled(value, 4096);
     }
 
-    private VolumeView view() {
-        return assertInstanceOf(
-                        Answer.Volume.class, cluster.client().ask(new Query.ShowVolume(VOLUME)))
-                .view();
-    }
-
     private ExtentRow extent() {
-        return view().extents().getFirst();
+        return cluster.view(VOLUME).extents().getFirst();
     }
 
     private MirrorId mirrorOn(String server) {
-        return view().locations().values().stream()
-                .filter(at -> at.server().name().equals(server))
-                .findFirst()
-                .orElseThrow()
-                .mirror();
+        return cluster.location(VOLUME, server).mirror();
+    }
+
+    private boolean reportedAndResynced() {
+        return events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3;
     }
 
     private List<NewsKind> events() {
@@ -278,8 +255,7 @@ final class RolledBackServerTest {
 
         cluster.start("server-1", client -> refusingFirstReports(client, reports));
 
-        await(() ->
-                events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
+        await(this::reportedAndResynced);
         assertEquals(3, reports.get());
     }
 
@@ -313,8 +289,7 @@ final class RolledBackServerTest {
                                         Command.RegisterServer.class,
                                         request -> registered.add(request.devices().size())));
 
-        await(() ->
-                events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
+        await(this::reportedAndResynced);
         assertEquals(Set.of(2), Set.copyOf(registered));
         for (String device : List.of("d", "second")) {
             assertTrue(

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.store.log.Damage;
@@ -23,8 +22,6 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.VolumeView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -55,7 +52,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RottenPlacesTest {
 
     private static final String VICTIM = "server-1";
-    private static final ServerId VICTIM_ID = new ServerId(VICTIM);
     private static final String WRITER = "server-2";
 
     /**
@@ -86,7 +82,7 @@ class RottenPlacesTest {
             BEFORE.put(damage, device(damage));
         }
         Command soon = new Command.Configure(new ClusterSettings(0, Duration.ofSeconds(1)));
-        assertEquals(new Answer.Done(), cluster.client().submit(soon));
+        cluster.done(soon);
 
         cluster.stop(VICTIM);
         for (Map.Entry<Damage, DeviceRow> e : BEFORE.entrySet()) {
@@ -110,7 +106,7 @@ class RottenPlacesTest {
             clients.put(damage, client);
             read(damage, client);
         }
-        Await.until("repairs", 60, () -> repairs() >= ROTTEN_PAYLOADS);
+        Await.until("repairs", 60, () -> cluster.repairedBlocks() >= ROTTEN_PAYLOADS);
         for (NbdClient client : clients.values()) {
             client.flush(); // behind the repairs
             client.close();
@@ -175,11 +171,6 @@ class RottenPlacesTest {
         }
     }
 
-    private static VolumeView view(Damage damage) {
-        Query query = new Query.ShowVolume(volume(damage));
-        return ((Answer.Volume) cluster.client().ask(query)).view();
-    }
-
     private static DeviceRow row(DeviceId id) {
         Answer.Servers servers = (Answer.Servers) cluster.client().ask(new Query.ListServers());
         return servers.devices().stream().filter(d -> d.id().equals(id)).findFirst().orElseThrow();
@@ -187,12 +178,7 @@ class RottenPlacesTest {
 
     /** Where the victim keeps its mirror of a volume now. */
     private static DeviceRow device(Damage damage) {
-        return row(
-                view(damage).locations().values().stream()
-                        .filter(location -> location.server().equals(VICTIM_ID))
-                        .map(LocationRow::device)
-                        .findFirst()
-                        .orElseThrow());
+        return row(cluster.location(volume(damage), VICTIM).device());
     }
 
     private static void awaitThreeInSync(Damage damage) {
@@ -200,7 +186,7 @@ class RottenPlacesTest {
                 damage + " in sync",
                 60,
                 () -> {
-                    ExtentRow row = view(damage).extents().getFirst();
+                    ExtentRow row = cluster.view(volume(damage)).extents().getFirst();
                     return row.inSync().size() == 3 && row.mirrors().size() == 3;
                 });
     }
@@ -213,18 +199,12 @@ class RottenPlacesTest {
                 () -> cluster.holder(volume(damage)).filter(h -> !h.equals(VICTIM)).isEmpty());
     }
 
-    private static long repairs() {
-        return cluster.names().stream()
-                .mapToLong(server -> cluster.count(server, "coordinator.blocks.repaired"))
-                .sum();
-    }
-
     @ParameterizedTest
     @EnumSource(Damage.class)
     void corruptBlocksAreRepairedAndNeverReturned(Damage damage) throws IOException {
         assertFalse(WRONG.containsKey(damage), () -> WRONG.get(damage) + " was read wrong");
         Path device = Path.of(after(damage).path());
-        MirrorId mirror = mirror(damage);
+        MirrorId mirror = cluster.location(volume(damage), VICTIM).mirror();
         try (DeviceInspector inspector = DeviceInspector.open(device)) {
             assertEquals(List.of(), inspector.verify());
             assertEquals(List.of(), inspector.damagedCopies());
@@ -246,14 +226,6 @@ class RottenPlacesTest {
 
     private static DeviceRow after(Damage damage) {
         return Objects.requireNonNull(AFTER.get(damage));
-    }
-
-    private static MirrorId mirror(Damage damage) {
-        return view(damage).locations().entrySet().stream()
-                .filter(e -> e.getValue().server().equals(VICTIM_ID))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElseThrow();
     }
 
     /** The mirrors of a device that cannot be opened are rebuilt on another. */

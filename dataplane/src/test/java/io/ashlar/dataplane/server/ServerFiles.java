@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Lists and damages the files of a server that may be running. */
-final class ServerFiles {
+public final class ServerFiles {
 
     private ServerFiles() {}
 
@@ -29,16 +29,16 @@ final class ServerFiles {
         return found;
     }
 
-    /** Flips a bit in the log's copy of a block. */
-    static void corrupt(Path log, byte[] block) throws IOException {
+    /** Flips a bit at an offset in the log's copy of a block. */
+    public static void corrupt(Path log, byte[] block, int offset) throws IOException {
         byte[] bytes = Files.readAllBytes(log);
         int at = 0;
         while (!Arrays.equals(bytes, at, at + block.length, block, 0, block.length)) {
             at += 8;
         }
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
-            file.seek(at);
-            file.write(bytes[at] ^ 1);
+            file.seek(at + offset);
+            file.write(bytes[at + offset] ^ 1);
         }
     }
 }

@@ -12,7 +12,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -74,14 +73,11 @@ final class SlowDeviceTest {
                         .equals(servers);
     }
 
-    private static boolean readsRemotely(TestCluster cluster, NbdClient client, byte[] data) {
+    private static boolean readsRemotely(TestCluster cluster, NbdClient client, byte[] data)
+            throws IOException {
         Counter received = cluster.metrics("server-1").registry().counter("net.received.bytes");
         long before = received.getCount();
-        try {
-            assertArrayEquals(data, client.read(0, BYTES));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        assertArrayEquals(data, client.read(0, BYTES));
         return received.getCount() - before >= BYTES;
     }
 

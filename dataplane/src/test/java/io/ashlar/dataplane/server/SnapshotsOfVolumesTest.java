@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.KnownIds;
@@ -12,7 +11,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +18,6 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import javax.management.JMException;
-import javax.management.MBeanServer;
-import javax.management.ObjectName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,7 +45,7 @@ final class SnapshotsOfVolumesTest {
                                 .map(v -> new Command.WantedSnapshot(v, "monday"))
                                 .toList(),
                         0);
-        assertInstanceOf(Answer.Snapshots.class, cluster.client().submit(command));
+        cluster.submit(command, Answer.Snapshots.class);
     }
 
     private static boolean taken(TestCluster cluster, String volume) {
@@ -82,14 +78,10 @@ final class SnapshotsOfVolumesTest {
                 plan(cluster, "used", "idle");
                 awaitTaken(cluster, "used");
                 client.write(0, bytes());
-                try (NbdClient snapshot = cluster.connect("server-2", "used@monday")) {
-                    assertArrayEquals(before, snapshot.read(0, SIZE));
-                }
+                assertArrayEquals(before, cluster.read("server-2", "used@monday", SIZE));
             }
             awaitTaken(cluster, "idle");
-            try (NbdClient snapshot = cluster.connect("server-3", "idle@monday")) {
-                assertArrayEquals(new byte[SIZE], snapshot.read(0, SIZE));
-            }
+            assertArrayEquals(new byte[SIZE], cluster.read("server-3", "idle@monday", SIZE));
         }
     }
 
@@ -112,17 +104,8 @@ final class SnapshotsOfVolumesTest {
                 : answer;
     }
 
-    private static long liveBytes() {
-        try {
-            MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
-            ObjectName device =
-                    beans.queryNames(new ObjectName("ashlar:type=device,*"), null)
-                            .iterator()
-                            .next();
-            return (Long) beans.getAttribute(device, "liveBytes");
-        } catch (JMException e) {
-            throw new AssertionError(e);
-        }
+    private static long liveBytes() throws JMException {
+        return TestCluster.deviceMetric("liveBytes");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.VolumeId;
@@ -13,9 +12,7 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
-import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,15 +34,6 @@ class SpaceGrantsTest {
 
     @TempDir private Path directory;
 
-    private static void submit(TestCluster cluster, Command command) {
-        Answer answer = cluster.client().submit(command);
-        assertFalse(answer instanceof Answer.Rejected, answer::toString);
-    }
-
-    private static VolumeView view(TestCluster cluster, String volume) {
-        return ((Answer.Volume) cluster.client().ask(new Query.ShowVolume(volume))).view();
-    }
-
     private static boolean written(NbdClient client) throws IOException {
         try {
             client.write(0, NbdClient.nonZero(4096));
@@ -59,29 +47,16 @@ class SpaceGrantsTest {
     /** Starts a rewrite that reserves more than any device has, and returns how to end it. */
     private static Command reserveEverything(TestCluster cluster) {
         cluster.createVolume("rewritten", MIB);
-        VolumeId volume = view(cluster, "rewritten").volume().id();
+        VolumeId volume = cluster.row("rewritten").id();
         UUID id = UUID.randomUUID();
         RewriteProgress.Undo undo = RewriteProgress.Undo.NONE;
         RewriteRow row = RewriteRow.of(volume, id, BACKUP, "until-rewrite", undo, id, "a test");
-        submit(cluster, new Command.StartRewrite(row, 0, false));
+        cluster.accepted(new Command.StartRewrite(row, 0, false));
         RewriteProgress progress =
                 new RewriteProgress(
                         1, RewriteProgress.Phase.WRITING, undo, List.of(1L << 40), List.of(0L), "");
-        submit(cluster, new Command.UpdateRewrite(volume, id, progress, List.of()));
+        cluster.accepted(new Command.UpdateRewrite(volume, id, progress, List.of()));
         return new Command.EndRewrite(volume, id, RewriteRow.End.FINISHED);
-    }
-
-    private static void snapshotAndClone(TestCluster cluster) {
-        List<Command.WantedSnapshot> wanted = List.of(new Command.WantedSnapshot("db", "monday"));
-        submit(cluster, new Command.PlanSnapshots(UUID.randomUUID(), wanted, 0));
-        Await.until(
-                "the snapshot is taken",
-                60,
-                () -> view(cluster, "db").snapshots().stream().allMatch(SnapshotRow::taken));
-        submit(
-                cluster,
-                new Command.CloneSnapshot(
-                        UUID.randomUUID(), "db", "monday", "clone", 0, new VolumePolicy(3, 2)));
     }
 
     private static boolean flattenWaits(TestCluster cluster) {
@@ -97,20 +72,21 @@ class SpaceGrantsTest {
             cluster.createVolume("db", MIB);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 assertTrue(written(client));
-                snapshotAndClone(cluster);
+                cluster.snapshot("db", "monday");
+                cluster.cloneSnapshot("db", "monday", "clone", new VolumePolicy(3, 2));
 
                 Command end = reserveEverything(cluster);
                 Await.until("a client's write is refused", 60, () -> !written(client));
                 client.trim(0, MIB);
-                submit(cluster, new Command.FlattenVolume(view(cluster, "clone").volume().id()));
+                cluster.accepted(new Command.FlattenVolume(cluster.row("clone").id()));
                 Await.until("the flatten says why it waits", 60, () -> flattenWaits(cluster));
 
-                submit(cluster, end);
+                cluster.accepted(end);
                 Await.until("the client writes again", 60, () -> written(client));
                 Await.until(
                         "the clone is flattened",
                         60,
-                        () -> view(cluster, "clone").volume().origin().isEmpty());
+                        () -> cluster.row("clone").origin().isEmpty());
             }
         }
     }

@@ -28,7 +28,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,24 +81,18 @@ class SubsystemCatalogTest {
         return cluster.server("server-1").subsystems();
     }
 
-    private Answer accepted(Command command) {
-        Answer answer = cluster.client().submit(command);
-        assertFalse(answer instanceof Answer.Rejected, answer::toString);
-        return answer;
-    }
-
     private SubsystemNqn create(String name, int blockBytes) {
         Command create =
                 new Command.CreateVolume(
                         UUID.randomUUID(), name, 1 << 20, 0, new VolumePolicy(3, 1), blockBytes);
-        VolumeId id = ((Answer.Volume) accepted(create)).view().volume().id();
+        VolumeId id = ((Answer.Volume) cluster.accepted(create)).view().volume().id();
         ClusterId own =
                 ((Answer.Status) cluster.client().ask(new Query.ShowStatus(true))).cluster();
         return new SubsystemNqn(own, id, Optional.empty());
     }
 
     private void publish(String name, String host, boolean readOnly) {
-        accepted(new Command.PublishVolume(name, host, readOnly, true));
+        cluster.accepted(new Command.PublishVolume(name, host, readOnly, true));
     }
 
     private static <T> T await(Consumer<Reply<T>> request) {
@@ -123,6 +116,10 @@ class SubsystemCatalogTest {
 
     private Namespace attach(PublicationNqn subsystem, String host) {
         return await(reply -> directory().attach(subsystem, host, reply));
+    }
+
+    private List<Port> discover(String host) {
+        return await(reply -> directory().discover(host, reply));
     }
 
     private static void write(AttachedVolume volume) {
@@ -166,15 +163,8 @@ class SubsystemCatalogTest {
         Await.until(
                 "server-1 has read the servers table",
                 60,
-                () ->
-                        expected.equals(
-                                Set.copyOf(
-                                        SubsystemCatalogTest.<List<Port>>await(reply ->
-                                                directory().discover("nqn.listed", reply)))));
-        assertEquals(
-                List.of(),
-                SubsystemCatalogTest.<List<Port>>await(
-                        reply -> directory().discover("nqn.other", reply)));
+                () -> expected.equals(Set.copyOf(discover("nqn.listed"))));
+        assertEquals(List.of(), discover("nqn.other"));
     }
 
     @Test
@@ -183,10 +173,10 @@ class SubsystemCatalogTest {
         SubsystemNqn copy = create("copy", 512);
         DiskIdentity identity = new DiskIdentity(original.cluster(), original.volume());
         Command adopt = new Command.AdoptIdentity(new IdentityRow(copy.volume(), identity));
-        assertInstanceOf(Answer.Rejected.class, cluster.client().submit(adopt));
+        cluster.submit(adopt, Answer.Rejected.class);
 
-        accepted(new Command.DeleteVolume("original", false));
-        accepted(adopt);
+        cluster.accepted(new Command.DeleteVolume("original", false));
+        cluster.accepted(adopt);
         publish("copy", "nqn.copy", false);
         Namespace attached = attach(copy, "nqn.copy");
         detach(attached.volume());
@@ -197,9 +187,7 @@ class SubsystemCatalogTest {
                         new IdentityRow(create("third", 512).volume(), identity),
                         new IdentityRow(
                                 copy.volume(), new DiskIdentity(copy.cluster(), copy.volume())))) {
-            assertInstanceOf(
-                    Answer.Rejected.class,
-                    cluster.client().submit(new Command.AdoptIdentity(refused)));
+            cluster.submit(new Command.AdoptIdentity(refused), Answer.Rejected.class);
         }
     }
 
@@ -222,7 +210,7 @@ class SubsystemCatalogTest {
         detach(reader);
 
         CompletableFuture<Boolean> lost = lost(writer.volume());
-        accepted(new Command.UnpublishVolume("db", HOST, 0));
+        cluster.accepted(new Command.UnpublishVolume("db", HOST, 0));
         assertTrue(lost.orTimeout(60, TimeUnit.SECONDS).join());
         assertEquals(ErrorCode.FENCED, failure(() -> attach(subsystem, HOST)));
     }
@@ -234,7 +222,7 @@ class SubsystemCatalogTest {
         publish("moved", node, false);
         detach(attach(subsystem, node + ":1").volume());
 
-        accepted(new Command.UnpublishVolume("moved", node, 0));
+        cluster.accepted(new Command.UnpublishVolume("moved", node, 0));
         publish("moved", node, false);
 
         assertEquals(ErrorCode.FENCED, failure(() -> attach(subsystem, node + ":1")));
@@ -253,11 +241,11 @@ class SubsystemCatalogTest {
         PublicationNqn ended = PublicationNqn.of(volume);
         for (long number : List.of(3L, 5L)) {
             PublicationNqn old = ended;
-            accepted(new Command.UnpublishVolume("again", host, 0));
+            cluster.accepted(new Command.UnpublishVolume("again", host, 0));
             publish("again", host, false);
 
             assertEquals(ErrorCode.FENCED, failure(() -> attach(old, host)));
-            List<Port> ports = await(reply -> directory().discover(host, reply));
+            List<Port> ports = discover(host);
             assertEquals(new PublicationNqn(volume, number), ports.getFirst().subsystem());
             AttachedVolume current = attach(ports.getFirst().subsystem(), host).volume();
             write(current);
@@ -275,7 +263,7 @@ class SubsystemCatalogTest {
                         new ClusterId(new UUID(1, 1)), subsystem.volume(), Optional.empty());
         assertEquals(ErrorCode.NOT_FOUND, failure(() -> attach(foreign, HOST)));
 
-        accepted(new Command.DeleteVolume("reused", true));
+        cluster.accepted(new Command.DeleteVolume("reused", true));
         create("reused", 512);
         publish("reused", HOST, false);
 
@@ -306,11 +294,7 @@ class SubsystemCatalogTest {
     @Test
     void onlyRequiringAuthenticationEndsTheAttachmentsOfAVolumeOrSnapshot() {
         SubsystemNqn volume = create("guarded", 512);
-        Command plan =
-                new Command.PlanSnapshots(
-                        UUID.randomUUID(), List.of(new Command.WantedSnapshot("guarded", "s")), 0);
-        SnapshotId id = ((Answer.Snapshots) accepted(plan)).snapshots().getFirst().id();
-        Await.until("it is taken", 60, () -> isTaken(volume.volume()));
+        SnapshotId id = cluster.snapshot("guarded", "s");
         for (String name : List.of("guarded", "guarded@s")) {
             SubsystemNqn subsystem =
                     new SubsystemNqn(
@@ -322,13 +306,13 @@ class SubsystemCatalogTest {
             assertFalse(before.requiresAuthentication());
             CompletableFuture<Boolean> lost = lost(before.volume());
 
-            accepted(new Command.PublishToHost(name, HOST, false, true, true));
+            cluster.accepted(new Command.PublishToHost(name, HOST, false, true, true));
 
             assertTrue(lost.orTimeout(60, TimeUnit.SECONDS).join());
             Namespace after = attach(subsystem, HOST);
             assertTrue(after.requiresAuthentication());
 
-            accepted(new Command.PublishToHost(name, HOST, false, true, false));
+            cluster.accepted(new Command.PublishToHost(name, HOST, false, true, false));
             Namespace open = attach(subsystem, HOST);
             assertFalse(open.requiresAuthentication());
             AttachedVolume kept = after.volume();
@@ -339,21 +323,12 @@ class SubsystemCatalogTest {
         }
     }
 
-    private boolean isTaken(VolumeId volume) {
-        return cluster.client().ask(new Query.ReadVolume(volume)) instanceof Answer.Volume shown
-                && shown.view().snapshots().stream().allMatch(SnapshotRow::taken);
-    }
-
     @Test
     void aSnapshotIsReadOnlyAndEndsWithItsPublicationOrItself() {
         SubsystemNqn volume = create("saved", 4096);
-        Command plan =
-                new Command.PlanSnapshots(
-                        UUID.randomUUID(), List.of(new Command.WantedSnapshot("saved", "s")), 0);
-        SnapshotId id = ((Answer.Snapshots) accepted(plan)).snapshots().getFirst().id();
+        SnapshotId id = cluster.snapshot("saved", "s");
         SubsystemNqn snapshot =
                 new SubsystemNqn(volume.cluster(), volume.volume(), Optional.of(id));
-        Await.until("it is taken", 60, () -> isTaken(volume.volume()));
         publish("saved", HOST, false);
         assertEquals(ErrorCode.FENCED, failure(() -> attach(snapshot, HOST)));
         publish("saved@s", HOST, false);
@@ -366,13 +341,13 @@ class SubsystemCatalogTest {
         assertEquals(ErrorCode.READ_ONLY, failure(() -> write(first.volume())));
         CompletableFuture<Boolean> firstLost = lost(first.volume());
         CompletableFuture<Boolean> secondLost = lost(second);
-        accepted(new Command.UnpublishVolume("saved@s", HOST, 0));
+        cluster.accepted(new Command.UnpublishVolume("saved@s", HOST, 0));
         assertTrue(firstLost.orTimeout(60, TimeUnit.SECONDS).join());
         byte[] read = await(reply -> second.loop().execute(() -> second.read(0, 4096, reply)));
         assertArrayEquals(new byte[4096], read);
         assertFalse(secondLost.isDone());
 
-        accepted(new Command.DeleteSnapshot("saved", "s"));
+        cluster.accepted(new Command.DeleteSnapshot("saved", "s"));
         assertTrue(secondLost.orTimeout(60, TimeUnit.SECONDS).join());
         assertEquals(ErrorCode.NOT_FOUND, failure(() -> attach(snapshot, "nqn.second")));
     }

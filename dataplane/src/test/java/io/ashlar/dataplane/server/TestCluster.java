@@ -1,9 +1,13 @@
 package io.ashlar.dataplane.server;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
@@ -12,12 +16,18 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,12 +37,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -178,14 +193,85 @@ final class TestCluster implements AutoCloseable {
         return Objects.requireNonNull(servers.get(name), name);
     }
 
+    /** Submits a command that must get this kind of answer. */
+    <A extends Answer> A submit(Command command, Class<A> expected) {
+        Answer answer = client.submit(command);
+        return assertInstanceOf(expected, answer, answer::toString);
+    }
+
+    void done(Command command) {
+        submit(command, Answer.Done.class);
+    }
+
+    /** Submits a command that must not be rejected. */
+    Answer accepted(Command command) {
+        Answer answer = client.submit(command);
+        assertFalse(answer instanceof Answer.Rejected, answer::toString);
+        return answer;
+    }
+
     void createVolume(String name, long bytes) {
-        Answer answer =
-                client.submit(
-                        new Command.CreateVolume(
-                                UUID.randomUUID(), name, bytes, 0, new VolumePolicy(3, 2)));
-        if (answer instanceof Answer.Rejected) {
-            throw new AssertionError(answer);
-        }
+        createVolume(name, bytes, 0, new VolumePolicy(3, 2));
+    }
+
+    VolumeView createVolume(String name, long bytes, long extentBytes, VolumePolicy policy) {
+        Command create =
+                new Command.CreateVolume(UUID.randomUUID(), name, bytes, extentBytes, policy);
+        return submit(create, Answer.Volume.class).view();
+    }
+
+    /** Plans a snapshot, and waits until it is taken. */
+    SnapshotId snapshot(String volume, String name) {
+        List<Command.WantedSnapshot> wanted = List.of(new Command.WantedSnapshot(volume, name));
+        Command plan = new Command.PlanSnapshots(UUID.randomUUID(), wanted, 0);
+        SnapshotId id = submit(plan, Answer.Snapshots.class).snapshots().getFirst().id();
+        Predicate<SnapshotRow> taken = row -> row.id().equals(id) && row.taken();
+        await("the snapshot is taken", volume, view -> view.snapshots().stream().anyMatch(taken));
+        return id;
+    }
+
+    void cloneSnapshot(String volume, String snapshot, String name, VolumePolicy policy) {
+        submit(
+                new Command.CloneSnapshot(UUID.randomUUID(), volume, snapshot, name, 0, policy),
+                Answer.Volume.class);
+    }
+
+    VolumeView view(String volume) {
+        Answer answer = client.ask(new Query.ShowVolume(volume));
+        return assertInstanceOf(Answer.Volume.class, answer, answer::toString).view();
+    }
+
+    VolumeRow row(String volume) {
+        return view(volume).volume();
+    }
+
+    /** Waits until the rows of a volume meet a condition. */
+    void await(String what, String volume, Predicate<VolumeView> condition) {
+        Query show = new Query.ShowVolume(volume);
+        Await.until(
+                what,
+                120,
+                () -> client.ask(show) instanceof Answer.Volume now && condition.test(now.view()));
+    }
+
+    /** Returns where a server keeps its mirror of a volume with one extent. */
+    LocationRow location(String volume, String server) {
+        return view(volume).locations().values().stream()
+                .filter(location -> location.server().name().equals(server))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the space that the devices have reported, ordered by server. */
+    List<ServerReport.DeviceSpace> deviceSpaces() {
+        Answer.Servers found = (Answer.Servers) client.ask(new Query.ListServers(true));
+        Map<ServerId, ServerReport> reports = new TreeMap<>(found.reports());
+        return reports.values().stream().flatMap(report -> report.devices().stream()).toList();
+    }
+
+    /** Returns the number of blocks that the running servers have repaired. */
+    long repairedBlocks() {
+        return names().stream().mapToLong(name -> count(name, "coordinator.blocks.repaired")).sum();
     }
 
     /** Under which epoch a volume is leased. */
@@ -218,6 +304,13 @@ final class TestCluster implements AutoCloseable {
     /** Returns a server's metrics. Only one server's metrics can be exported at a time. */
     Metrics metrics(String server) {
         return Objects.requireNonNull(metrics.get(server), server);
+    }
+
+    /** Reads a JMX attribute of the exported device, or returns -1 if there is none yet. */
+    static long deviceMetric(String attribute) throws JMException {
+        MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+        Set<ObjectName> names = beans.queryNames(new ObjectName("ashlar:type=device,*"), null);
+        return names.isEmpty() ? -1 : (Long) beans.getAttribute(names.iterator().next(), attribute);
     }
 
     /** How often a meter of a server was marked. */
@@ -260,6 +353,21 @@ final class TestCluster implements AutoCloseable {
 
     NbdClient connect(String server, String volume) throws IOException {
         return new NbdClient(nbd(server), volume);
+    }
+
+    /** Reads the start of a volume through a new connection. */
+    byte[] read(String server, String volume, int length) throws IOException {
+        try (NbdClient reader = connect(server, volume)) {
+            return reader.read(0, length);
+        }
+    }
+
+    /** Writes the start of a volume through a new connection, and flushes. */
+    void writeAndFlush(String server, String volume, byte[] data) throws IOException {
+        try (NbdClient writer = connect(server, volume)) {
+            writer.write(0, data);
+            writer.flush();
+        }
     }
 
     HostPort nbd(String server) {

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.block.Blocks;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,16 +37,7 @@ final class UnreadableBlockTest {
     @Test
     void theStatusNamesTheBlockUntilItIsOverwritten(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
-            Answer created =
-                    cluster.client()
-                            .submit(
-                                    new Command.CreateVolume(
-                                            UUID.randomUUID(),
-                                            "db",
-                                            2 * MIB,
-                                            MIB,
-                                            new VolumePolicy(1, 1)));
-            VolumeView view = assertInstanceOf(Answer.Volume.class, created).view();
+            VolumeView view = cluster.createVolume("db", 2 * MIB, MIB, new VolumePolicy(1, 1));
             MirrorId mirror = view.extents().getLast().mirrors().getFirst();
             String source = Objects.requireNonNull(view.locations().get(mirror)).server().name();
             String target = source.equals("server-1") ? "server-2" : "server-1";
@@ -56,7 +45,7 @@ final class UnreadableBlockTest {
             try (NbdClient client = cluster.connect(source, "db")) {
                 client.write(BAD, block);
                 client.flush();
-                ServerFiles.corrupt(cluster.device(source).resolve("log"), block);
+                ServerFiles.corrupt(cluster.device(source).resolve("log"), block, 0);
 
                 Command move =
                         new Command.MoveMirrors(
@@ -80,13 +69,8 @@ final class UnreadableBlockTest {
                         "the report ends",
                         60,
                         () -> problems(cluster).filter(all -> !all.contains(expected)).isPresent());
-                Await.until(
-                        "the mirror has moved",
-                        60,
-                        () ->
-                                cluster.client().ask(new Query.ShowVolume("db"))
-                                                instanceof Answer.Volume now
-                                        && !now.view().locations().containsKey(mirror));
+                cluster.await(
+                        "the mirror has moved", "db", now -> !now.locations().containsKey(mirror));
                 assertArrayEquals(block, client.read(BAD, Blocks.SIZE));
             }
         }
@@ -102,21 +86,17 @@ final class UnreadableBlockTest {
     void aBlockThatAReadFindsLostIsReportedAcrossARestartUntilNothingContainsIt(
             @TempDir Path directory) throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
-            Command create =
-                    new Command.CreateVolume(
-                            UUID.randomUUID(), "db", 2 * MIB, MIB, new VolumePolicy(1, 1));
-            VolumeView view =
-                    assertInstanceOf(Answer.Volume.class, cluster.client().submit(create)).view();
+            VolumeView view = cluster.createVolume("db", 2 * MIB, MIB, new VolumePolicy(1, 1));
             MirrorId mirror = view.extents().getLast().mirrors().getFirst();
             String server = Objects.requireNonNull(view.locations().get(mirror)).server().name();
             byte[] block = TestValues.random(1, Blocks.SIZE);
             String inVolume = "4KiB at offset " + BAD;
             String inSnapshot = inVolume + " of its snapshot with";
             try (NbdClient client = cluster.connect(server, "db")) {
-                snapshot(cluster, "before");
+                cluster.snapshot("db", "before");
                 client.write(BAD, block);
-                snapshot(cluster, "with");
-                ServerFiles.corrupt(cluster.device(server).resolve("log"), block);
+                cluster.snapshot("db", "with");
+                ServerFiles.corrupt(cluster.device(server).resolve("log"), block, 0);
                 assertThrows(IOException.class, () -> client.read(BAD, Blocks.SIZE));
             }
             awaitLost(cluster, view, inVolume, inSnapshot);
@@ -128,29 +108,12 @@ final class UnreadableBlockTest {
 
             try (NbdClient client = cluster.connect(server, "db")) {
                 client.write(BAD, block);
-                snapshot(cluster, "after");
+                cluster.snapshot("db", "after");
             }
             awaitLost(cluster, view, inSnapshot);
             cluster.client().submit(new Command.DeleteSnapshot("db", "with"));
             awaitLost(cluster, view);
         }
-    }
-
-    private static void snapshot(TestCluster cluster, String name) throws Exception {
-        cluster.client()
-                .submit(
-                        new Command.PlanSnapshots(
-                                UUID.randomUUID(),
-                                List.of(new Command.WantedSnapshot("db", name)),
-                                0));
-        Await.until(
-                "the snapshot is taken",
-                60,
-                () ->
-                        cluster.client().ask(new Query.ShowVolume("db"))
-                                        instanceof Answer.Volume now
-                                && now.view().snapshots().stream()
-                                        .anyMatch(row -> row.name().equals(name) && row.taken()));
     }
 
     private static void awaitLost(TestCluster cluster, VolumeView view, String... ranges)

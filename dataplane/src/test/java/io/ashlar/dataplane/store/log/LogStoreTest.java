@@ -17,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockSet;
-import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -28,6 +27,7 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.server.ServerFiles;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
@@ -230,25 +230,12 @@ class LogStoreTest {
     void neverReturnsABlockWhoseBytesChangedOnDisk() throws Exception {
         client.done(M1, write(1, 1, 10, payload(1, 4)));
         client.done(M1, new StoreRequest.Sync());
-        flipByteOf(payload(1, 4).slice(2, 1));
+        ServerFiles.corrupt(directory.resolve("log"), payload(1, 4).slice(2, 1).bytes(), 100);
         StoreAnswer.Corrupt corrupt = client.readDamaged(M1, range(9, 6));
         assertArrayEquals(new long[] {12}, corrupt.bad());
         assertArrayEquals(new long[] {1}, corrupt.seqs());
         client.append(M1, new JournalRecord.Repair(12, 1, payload(1, 4).slice(2, 1)));
         assertEquals(payload(1, 4), client.read(M1, range(10, 4)));
-    }
-
-    private void flipByteOf(Payload block) throws Exception {
-        byte[] log = Files.readAllBytes(directory.resolve("log"));
-        int at = 0;
-        while (!java.util.Arrays.equals(log, at, at + Blocks.SIZE, block.bytes(), 0, Blocks.SIZE)) {
-            at += 8;
-        }
-        try (RandomAccessFile file =
-                new RandomAccessFile(directory.resolve("log").toFile(), "rw")) {
-            file.seek(at + 100);
-            file.write(log[at + 100] ^ 4);
-        }
     }
 
     @Test
