@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
-import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -46,13 +45,7 @@ final class BranchPointTest implements QuietPort {
     private static final MirrorId CHOSEN = new MirrorId(2);
     private static final ServerId SERVER = new ServerId("s");
     private static final long EPOCH = 5;
-    private static final PageImage NEVER_WRITTEN =
-            new PageImage(
-                    0,
-                    new int[] {7},
-                    new long[] {0},
-                    new byte[] {PageImage.HOLE},
-                    Payload.zeros(0));
+    private static final PageImage NEVER_WRITTEN = CoordinatorFixture.hole(0, 7, 0);
 
     private final List<Command.Activate> proposed = new ArrayList<>();
     private final BlockSet stale = new BlockSet();

@@ -14,6 +14,8 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.TestValues;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.journal.ResyncSize;
 import io.ashlar.dataplane.message.FromMirror;
@@ -547,6 +549,17 @@ final class CoordinatorFixture implements CoordinatorPort {
         reply(B, new MirrorReply.Copied(start.id()));
     }
 
+    /** A mirror completes the one flush that it was sent. */
+    void answerFlush(MirrorId mirror) {
+        reply(mirror, new MirrorReply.Flushed(only(taken(mirror), MirrorRequest.Flush.class).id()));
+    }
+
+    /** The image of one block that has no data. */
+    static PageImage hole(int page, int index, long seq) {
+        byte[] kinds = {PageImage.HOLE};
+        return new PageImage(page, new int[] {index}, new long[] {seq}, kinds, Payload.zeros(0));
+    }
+
     /** The one request of a kind. */
     static <T> T only(List<MirrorRequest> requests, Class<T> type) {
         return requests.stream()
@@ -589,9 +602,14 @@ final class CoordinatorFixture implements CoordinatorPort {
 
     /** The first block of each change that a mirror was sent since. */
     List<Long> writesTo(MirrorId mirror) {
+        return changesTo(mirror).stream().map(change -> change.range().first()).toList();
+    }
+
+    /** The changes that a mirror was sent since. */
+    List<Change> changesTo(MirrorId mirror) {
         return taken(mirror).stream()
                 .filter(MirrorRequest.Write.class::isInstance)
-                .map(r -> ((MirrorRequest.Write) r).record().change().range().first())
+                .map(request -> ((MirrorRequest.Write) request).record().change())
                 .toList();
     }
 

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Cut;
@@ -29,13 +28,7 @@ final class DeletionDuringResyncTest {
 
     private static final Cut MONDAY = new Cut(new SnapshotId(4), new Position(1, 3));
     private static final Cut TUESDAY = new Cut(new SnapshotId(5), new Position(1, 6));
-    private static final PageImage PAGE =
-            new PageImage(
-                    0,
-                    new int[] {0},
-                    new long[] {9},
-                    new byte[] {PageImage.HOLE},
-                    Payload.zeros(0));
+    private static final PageImage PAGE = CoordinatorFixture.hole(0, 0, 9);
 
     private final CoordinatorFixture stage = new CoordinatorFixture(List.of(A), 1L << 40, 1L << 40);
 

@@ -20,8 +20,7 @@ final class FlushTest {
 
     private void synced() {
         for (var mirror : List.of(A, B)) {
-            var flush = only(fixture.taken(mirror), MirrorRequest.Flush.class);
-            fixture.reply(mirror, new MirrorReply.Flushed(flush.id()));
+            fixture.answerFlush(mirror);
         }
     }
 

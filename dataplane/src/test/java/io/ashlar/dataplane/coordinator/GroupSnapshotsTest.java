@@ -53,9 +53,7 @@ final class GroupSnapshotsTest {
 
     /** What a mirror is sent: the first block of a change, or the snapshot. */
     private List<Object> changes() {
-        return stage.taken(A).stream()
-                .filter(MirrorRequest.Write.class::isInstance)
-                .map(request -> ((MirrorRequest.Write) request).record().change())
+        return stage.changesTo(A).stream()
                 .<Object>map(change ->
                         change instanceof Change.Snapshot cut ? cut.id() : change.range().first())
                 .toList();

@@ -12,7 +12,6 @@ import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
-import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -29,8 +28,7 @@ final class HungDisksTest {
     private static final long PLENTY = 1L << 40;
 
     private static BlockSet block(long block) {
-        BlockSet set = TestValues.blocks(new BlockRange(block, 1));
-        return set;
+        return TestValues.blocks(new BlockRange(block, 1));
     }
 
     @Test
@@ -75,15 +73,7 @@ final class HungDisksTest {
         fixture.startCopying(block(600));
         var read = only(fixture.taken(A), MirrorRequest.ReadImage.class);
         fixture.reply(
-                A,
-                new MirrorReply.Image(
-                        read.id(),
-                        new PageImage(
-                                2,
-                                new int[] {600 - 512},
-                                new long[] {9},
-                                new byte[] {PageImage.HOLE},
-                                Payload.zeros(0))));
+                A, new MirrorReply.Image(read.id(), CoordinatorFixture.hole(2, 600 - 512, 9)));
         var copy = only(fixture.taken(B), MirrorRequest.CopyPage.class);
         fixture.reply(B, new MirrorReply.Copied(copy.id()));
         fixture.pass(50);
@@ -92,8 +82,7 @@ final class HungDisksTest {
 
         CoordinatorFixture.Outcome flush = fixture.writeThrough(3);
         fixture.written(A);
-        var atA = only(fixture.taken(A), MirrorRequest.Flush.class);
-        fixture.reply(A, new MirrorReply.Flushed(atA.id()));
+        fixture.answerFlush(A);
         assertEquals("done", flush.toString());
 
         fixture.reply(B, new MirrorReply.Flushed(sync.id()));

@@ -8,9 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.TestValues;
-import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import java.util.List;
@@ -34,7 +32,7 @@ final class JoiningTest {
         fixture.write(written, 1); // B has this one, and needs no copy of the block
 
         var read = only(fixture.taken(A), MirrorRequest.ReadImage.class);
-        fixture.reply(A, new MirrorReply.Image(read.id(), hole()));
+        fixture.reply(A, new MirrorReply.Image(read.id(), CoordinatorFixture.hole(0, 0, 9)));
         var copy = only(fixture.taken(B), MirrorRequest.CopyPage.class);
         fixture.reply(B, new MirrorReply.Copied(copy.id()));
         fixture.pass(50);
@@ -42,8 +40,7 @@ final class JoiningTest {
         assertEquals(List.of(), fixture.taken(B));
 
         fixture.reply(A, new MirrorReply.Written(10, 1L << 40));
-        var sync = only(fixture.taken(B), MirrorRequest.Flush.class);
-        fixture.reply(B, new MirrorReply.Flushed(sync.id()));
+        fixture.answerFlush(B);
         var join = only(fixture.taken(B), MirrorRequest.JoinReady.class);
         fixture.reply(B, new MirrorReply.Ready(join.id()));
         fixture.pass(0);
@@ -51,10 +48,5 @@ final class JoiningTest {
         // Without the roster, B would look like an unfinished first copy during its next resync.
         var member = only(fixture.taken(B), MirrorRequest.Member.class);
         assertEquals(List.of(A, B), member.roster().inSync());
-    }
-
-    private static PageImage hole() {
-        return new PageImage(
-                0, new int[] {0}, new long[] {9}, new byte[] {PageImage.HOLE}, Payload.zeros(0));
     }
 }

@@ -33,13 +33,6 @@ final class ZeroDetectionTest {
         return data;
     }
 
-    private List<Change> changes() {
-        return fixture.taken(A).stream()
-                .filter(MirrorRequest.Write.class::isInstance)
-                .map(request -> ((MirrorRequest.Write) request).record().change())
-                .toList();
-    }
-
     private static Change zero(long first, int count) {
         return new Change.Zero(new BlockRange(first, count), false);
     }
@@ -52,19 +45,21 @@ final class ZeroDetectionTest {
     @Test
     void aWriteOfOnlyZerosCarriesNoDataAndLeavesNoHole() {
         fixture.bytes().write(3 * Blocks.SIZE, blocks(1), false, outcome);
-        assertEquals(List.of(zero(3, 1)), changes());
+        assertEquals(List.of(zero(3, 1)), fixture.changesTo(A));
     }
 
     @Test
     void onlyRunsOf64KiBAreTakenOutOfOtherData() {
         fixture.bytes().write(Blocks.SIZE, blocks(50, 16, 32), false, outcome);
-        assertEquals(List.of(zero(1, 16), data(17, blocks(17, 0, 16)), zero(34, 17)), changes());
+        assertEquals(
+                List.of(zero(1, 16), data(17, blocks(17, 0, 16)), zero(34, 17)),
+                fixture.changesTo(A));
     }
 
     @Test
     void aWriteOf64KiBIsNeverSplit() {
         fixture.bytes().write(0, blocks(16, 15), false, outcome);
-        assertEquals(List.of(data(0, blocks(16, 15))), changes());
+        assertEquals(List.of(data(0, blocks(16, 15))), fixture.changesTo(A));
     }
 
     @Test
@@ -73,7 +68,7 @@ final class ZeroDetectionTest {
         MirrorRequest.Read read =
                 CoordinatorFixture.only(fixture.taken(A), MirrorRequest.Read.class);
         fixture.reply(A, new MirrorReply.Blocks(read.id(), Payload.of(blocks(1, 0))));
-        assertEquals(List.of(zero(0, 16), data(16, blocks(1, 0))), changes());
+        assertEquals(List.of(zero(0, 16), data(16, blocks(1, 0))), fixture.changesTo(A));
     }
 
     @Test
@@ -111,7 +106,7 @@ final class ZeroDetectionTest {
             byte[] stored = new byte[written.length];
             long next = 5;
             int dataBlocks = 0;
-            for (Change change : changes()) {
+            for (Change change : fixture.changesTo(A)) {
                 assertEquals(next, change.range().first());
                 if (change instanceof Change.Data(BlockRange range, Payload payload)) {
                     byte[] plain = cipher.open(next, payload);

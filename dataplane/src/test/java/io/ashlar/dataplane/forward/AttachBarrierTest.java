@@ -17,14 +17,8 @@ class AttachBarrierTest {
 
     private final Pair pair = new Pair();
     private final Pair.Link link = pair.linkUp();
-    private final AttachedVolume before = attached();
+    private final AttachedVolume before = pair.attach().volume();
     private final List<String> settled = new ArrayList<>();
-
-    private AttachedVolume attached() {
-        Pair.Got<Route> got = pair.open();
-        pair.settle();
-        return got.result.orElseThrow().volume();
-    }
 
     private void arrives(String client) {
         pair.hostedSessions.arrived(Pair.VOLUME, () -> settled.add(client));
@@ -32,7 +26,7 @@ class AttachBarrierTest {
 
     @Test
     void requestsInFlightAreExecutedFirst() {
-        before.write(0, new byte[] {1}, false, new Pair.Got<>());
+        Pair.write(before, 1);
         arrives("client");
         link.deliverFromHolder();
         link.deliverOneToHolder();
@@ -46,11 +40,11 @@ class AttachBarrierTest {
     @Test
     void unsentRequestsOfADepartedClientAreDropped() {
         before.onRollCall(before::detach);
-        AttachedVolume stays = attached();
+        AttachedVolume stays = pair.attach().volume();
         for (int i = 0; i < Limits.REQUESTS; i++) {
             stays.flush(new Pair.Got<>());
         }
-        before.write(0, new byte[] {1}, false, new Pair.Got<>());
+        Pair.write(before, 1);
         arrives("client");
         pair.settle();
         assertEquals(List.of("client"), settled);
@@ -69,7 +63,7 @@ class AttachBarrierTest {
 
     @Test
     void aServerThatMissesTheRollCallLosesItsSession() {
-        before.write(0, new byte[] {1}, false, new Pair.Got<>());
+        Pair.write(before, 1);
         arrives("client");
         pair.passTime(RollCall.TIMEOUT.toMillis() - 10);
         assertEquals(List.of(), settled);
@@ -85,7 +79,7 @@ class AttachBarrierTest {
 
     @Test
     void aServerWhoseLinkIsGoneIsNotWaitedFor() {
-        before.write(0, new byte[] {1}, false, new Pair.Got<>());
+        Pair.write(before, 1);
         arrives("client");
         pair.hostedSessions.closed(link);
         assertEquals(List.of("client"), settled);

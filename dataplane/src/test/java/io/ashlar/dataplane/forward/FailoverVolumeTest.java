@@ -60,25 +60,12 @@ class FailoverVolumeTest {
         asked.removeLast().done(next);
     }
 
-    private static Pair.Got<Done> written(AttachedVolume to, int value) {
-        Pair.Got<Done> got = new Pair.Got<>();
-        to.write(0, new byte[] {(byte) value}, false, got);
-        return got;
-    }
-
-    private static Pair.Got<Done> flushed(AttachedVolume to) {
-        Pair.Got<Done> got = new Pair.Got<>();
-        to.flush(got);
-        return got;
-    }
-
     @Test
     void unansweredRequestsAreResentInOrder() {
-        Pair.Got<Done> answered = written(volume, 1);
+        Pair.Got<Done> answered = Pair.write(volume, 1);
         first.answerAll();
-        Pair.Got<Done> write = written(volume, 2);
-        Pair.Got<byte[]> read = new Pair.Got<>();
-        volume.read(0, 1, read);
+        Pair.Got<Done> write = Pair.write(volume, 2);
+        Pair.Got<byte[]> read = Pair.read(volume, 0, 1);
         first.lose();
         Pair.Got<Done> during = new Pair.Got<>();
         volume.trim(8, 1, true, during);
@@ -98,7 +85,7 @@ class FailoverVolumeTest {
     /** The resent copy may still execute, so only its reply counts (H17). */
     @Test
     void repliesFromALostRouteAreDiscarded() {
-        Pair.Got<Done> write = written(volume, 1);
+        Pair.Got<Done> write = Pair.write(volume, 1);
         first.lose();
         first.answerAll();
         assertEquals(0, write.answers);
@@ -112,7 +99,7 @@ class FailoverVolumeTest {
 
     @Test
     void aRouteUnderAnEarlierEpochIsRejected() {
-        Pair.Got<Done> write = written(volume, 1);
+        Pair.Got<Done> write = Pair.write(volume, 1);
         first.lose();
         ManualVolume old = manual();
         find(route(old, 4, 0));
@@ -127,7 +114,7 @@ class FailoverVolumeTest {
 
     @Test
     void theAttachmentIsLostWhenNoRouteIsFoundInTime() {
-        Pair.Got<Done> write = written(volume, 1);
+        Pair.Got<Done> write = Pair.write(volume, 1);
         first.lose();
         passTime(FailoverVolume.TIMEOUT.toMillis() - 10);
         asked.removeLast().failed(ErrorCode.HELD, "elsewhere");
@@ -154,7 +141,7 @@ class FailoverVolumeTest {
 
     @Test
     void nothingIsResentForAClientThatHasLeft() {
-        Pair.Got<Done> write = written(volume, 1);
+        Pair.Got<Done> write = Pair.write(volume, 1);
         volume.onRollCall(volume::detach);
         first.lose();
         ManualVolume second = manual();
@@ -168,11 +155,11 @@ class FailoverVolumeTest {
     void nothingIsResentUntilTheClientIsKnownToBeConnected() {
         List<Runnable> gate = new ArrayList<>();
         volume.onResend(gate::add);
-        written(volume, 1);
+        Pair.write(volume, 1);
         first.lose();
         ManualVolume second = manual();
         find(route(second, 5, 0));
-        flushed(volume);
+        Pair.flush(volume);
         assertEquals(List.of(), second.executed);
 
         gate.getFirst().run();
@@ -183,7 +170,7 @@ class FailoverVolumeTest {
     void nothingIsResentIfTheClientDisconnectsDuringTheCheck() {
         List<Runnable> gate = new ArrayList<>();
         volume.onResend(gate::add);
-        written(volume, 1);
+        Pair.write(volume, 1);
         first.lose();
         ManualVolume second = manual();
         find(route(second, 5, 0));
@@ -197,7 +184,7 @@ class FailoverVolumeTest {
     /** It may have resent the request to another server, and then written newer data. */
     @Test
     void nothingIsResentForAClientThatIsDisconnecting() {
-        Pair.Got<Done> write = written(volume, 1);
+        Pair.Got<Done> write = Pair.write(volume, 1);
         volume.leaving();
         assertEquals(List.of(), told);
         first.lose();
@@ -208,7 +195,7 @@ class FailoverVolumeTest {
 
     @Test
     void nothingIsResentIfTheClientDisconnectsDuringTheRouteSearch() {
-        Pair.Got<Done> write = written(volume, 1);
+        Pair.Got<Done> write = Pair.write(volume, 1);
         first.lose();
         volume.leaving();
         assertEquals(List.of("lost"), told);
@@ -221,7 +208,7 @@ class FailoverVolumeTest {
     /** A request that crashes every coordinator must not be resent for ever. */
     @Test
     void aRequestThatBreaksEveryRouteEndsTheAttachment() {
-        Pair.Got<Done> write = written(volume, 1);
+        Pair.Got<Done> write = Pair.write(volume, 1);
         ManualVolume now = first;
         int routes = 0;
         while (told.isEmpty()) {
@@ -241,7 +228,7 @@ class FailoverVolumeTest {
 
     @Test
     void aReplyOnTheNewRouteCancelsTheTimeout() {
-        written(volume, 1);
+        Pair.write(volume, 1);
         first.lose();
         passTime(FailoverVolume.TIMEOUT.toMillis() - 10);
         ManualVolume next = manual();
@@ -255,15 +242,15 @@ class FailoverVolumeTest {
 
     @Test
     void theNextFlushReportsLostUnflushedWrites() {
-        written(volume, 1);
+        Pair.write(volume, 1);
         first.answerAll();
         first.lose();
         FailoverVolume other = client(route(manual(), 6, 1)); // came after the loss
         ManualVolume second = manual();
         second.flushes = true;
         find(route(second, 6, 1));
-        Pair.Got<Done> early = flushed(volume);
-        Pair.Got<Done> late = flushed(volume);
+        Pair.Got<Done> early = Pair.flush(volume);
+        Pair.Got<Done> late = Pair.flush(volume);
         second.answerAll();
         assertEquals(Optional.of(ErrorCode.LOST_UNFLUSHED), early.failure);
         assertTrue(late.result.isPresent());
@@ -275,8 +262,8 @@ class FailoverVolumeTest {
         ManualVolume route = manual();
         route.flushes = true;
         FailoverVolume back = client(new Route(route, new ServerId("holder"), 6, 1, true));
-        Pair.Got<Done> early = flushed(back);
-        Pair.Got<Done> late = flushed(back);
+        Pair.Got<Done> early = Pair.flush(back);
+        Pair.Got<Done> late = Pair.flush(back);
         route.answerAll();
         assertEquals(Optional.of(ErrorCode.LOST_UNFLUSHED), early.failure);
         assertTrue(late.result.isPresent());
@@ -285,9 +272,9 @@ class FailoverVolumeTest {
 
     @Test
     void aFlushInFlightReportsTheLossToo() {
-        written(volume, 1);
+        Pair.write(volume, 1);
         first.answerAll();
-        Pair.Got<Done> flush = flushed(volume);
+        Pair.Got<Done> flush = Pair.flush(volume);
         first.lose();
         ManualVolume second = manual();
         second.flushes = true;
@@ -301,7 +288,7 @@ class FailoverVolumeTest {
     void aConnectionIsToldOfAnotherConnectionsLostWrites() {
         ManualVolume theirs = manual();
         FailoverVolume other = client(route(theirs, 5, 0));
-        written(volume, 1);
+        Pair.write(volume, 1);
         first.answerAll();
         first.lose();
         theirs.lose();
@@ -309,7 +296,7 @@ class FailoverVolumeTest {
             ManualVolume next = manual();
             next.flushes = true;
             find(route(next, 6, 1));
-            Pair.Got<Done> flush = flushed(client);
+            Pair.Got<Done> flush = Pair.flush(client);
             next.answerAll();
             assertEquals(Optional.of(ErrorCode.LOST_UNFLUSHED), flush.failure);
         }
@@ -322,7 +309,7 @@ class FailoverVolumeTest {
         ManualVolume second = manual();
         second.flushes = true;
         find(new Route(second, new ServerId("holder"), 6, 1, true));
-        Pair.Got<Done> flush = flushed(volume);
+        Pair.Got<Done> flush = Pair.flush(volume);
         second.answerAll();
         assertEquals(Optional.of(ErrorCode.LOST_UNFLUSHED), flush.failure);
     }
@@ -330,9 +317,9 @@ class FailoverVolumeTest {
     @Test
     void aClientThatHadFlushedIsNotTold() {
         first.flushes = true;
-        written(volume, 1);
+        Pair.write(volume, 1);
         first.answerAll();
-        flushed(volume);
+        Pair.flush(volume);
         first.answerAll();
         Pair.Got<Done> through = new Pair.Got<>();
         volume.write(0, new byte[] {2}, true, through);
@@ -341,7 +328,7 @@ class FailoverVolumeTest {
         ManualVolume second = manual();
         second.flushes = true;
         find(route(second, 6, 1));
-        Pair.Got<Done> flush = flushed(volume);
+        Pair.Got<Done> flush = Pair.flush(volume);
         second.answerAll();
         assertTrue(flush.result.isPresent());
     }
@@ -424,7 +411,7 @@ class FailoverVolumeTest {
             if (last.answers > 0 || tried == 0) {
                 acknowledged = tried;
                 tried++;
-                last = written(client, tried);
+                last = Pair.write(client, tried);
             }
         }
 
@@ -470,7 +457,7 @@ class FailoverVolumeTest {
 
     private Pair.Got<Done> refusedWrite() {
         first.refuses = true;
-        Pair.Got<Done> got = written(volume, 1);
+        Pair.Got<Done> got = Pair.write(volume, 1);
         first.answerAll();
         first.executed.clear();
         return got;

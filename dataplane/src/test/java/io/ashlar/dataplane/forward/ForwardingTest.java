@@ -30,16 +30,10 @@ class ForwardingTest {
 
     private final Pair pair = new Pair();
 
-    private AttachedVolume attached() {
-        Pair.Got<Route> got = pair.open();
-        pair.settle();
-        return got.result.orElseThrow().volume();
-    }
-
     @Test
     void writesAtAnyOffsetAndLengthAreReadBack() {
         pair.linkUp();
-        AttachedVolume volume = attached();
+        AttachedVolume volume = pair.attach().volume();
         assertEquals(pair.content.length, volume.info().sizeBytes());
         byte[] model = new byte[pair.content.length];
         Random random = new Random(3);
@@ -56,8 +50,7 @@ class ForwardingTest {
 
             int length = 1 + random.nextInt(model.length);
             int from = random.nextInt(model.length - length + 1);
-            Pair.Got<byte[]> read = new Pair.Got<>();
-            volume.read(from, length, read);
+            Pair.Got<byte[]> read = Pair.read(volume, from, length);
             pair.settle();
             assertEquals(1, read.answers);
             assertArrayEquals(
@@ -69,7 +62,7 @@ class ForwardingTest {
     @Test
     void everyPieceOfAnFuaWriteIsFua() {
         pair.linkUp();
-        AttachedVolume volume = attached();
+        AttachedVolume volume = pair.attach().volume();
         volume.write(1 << 19, new byte[3 << 20], true, new Pair.Got<>());
         pair.settle();
         assertEquals(Collections.nCopies(4, "write fua"), pair.lastAttachment().executed);
@@ -78,11 +71,10 @@ class ForwardingTest {
     @Test
     void theOtherRequestsGoThroughAndFailuresComeBack() {
         pair.linkUp();
-        AttachedVolume volume = attached();
+        AttachedVolume volume = pair.attach().volume();
         volume.zero(1, 1 << 22, true, false, new Pair.Got<>());
         volume.trim(2, 1 << 22, true, new Pair.Got<>());
-        Pair.Got<Done> flushed = new Pair.Got<>();
-        volume.flush(flushed);
+        Pair.Got<Done> flushed = Pair.flush(volume);
         Pair.Got<List<Allocation>> runs = new Pair.Got<>();
         volume.allocation(0, 4096, runs);
         pair.settle();
@@ -96,7 +88,7 @@ class ForwardingTest {
     @Test
     void requestsAndBytesInFlightStayWithinTheWindow() {
         Pair.Link link = pair.linkUp();
-        AttachedVolume volume = attached();
+        AttachedVolume volume = pair.attach().volume();
         List<Pair.Got<byte[]>> reads = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             reads.add(new Pair.Got<>());
@@ -118,15 +110,13 @@ class ForwardingTest {
     @Test
     void queuedRequestsOfADepartedClientAreNotSent() {
         pair.linkUp();
-        AttachedVolume stays = attached();
-        AttachedVolume leaves = attached();
+        AttachedVolume stays = pair.attach().volume();
+        AttachedVolume leaves = pair.attach().volume();
         for (int i = 0; i < Limits.REQUESTS; i++) {
             stays.flush(new Pair.Got<>());
         }
-        Pair.Got<Done> unsent = new Pair.Got<>();
-        leaves.write(0, new byte[] {1}, false, unsent);
-        Pair.Got<Done> last = new Pair.Got<>();
-        stays.flush(last);
+        Pair.Got<Done> unsent = Pair.write(leaves, 1);
+        Pair.Got<Done> last = Pair.flush(stays);
         leaves.detach();
         pair.settle();
         assertTrue(last.result.isPresent() || last.failure.isPresent());
@@ -139,9 +129,8 @@ class ForwardingTest {
     @Test
     void theLastClientThatLeavesHasNoRequestWithoutAnAnswer() {
         pair.linkUp();
-        AttachedVolume only = attached();
-        Pair.Got<Done> write = new Pair.Got<>();
-        only.write(0, new byte[] {1}, false, write);
+        AttachedVolume only = pair.attach().volume();
+        Pair.Got<Done> write = Pair.write(only, 1);
         only.detach();
         assertEquals(Optional.of(ErrorCode.UNAVAILABLE), write.failure);
         pair.settle();
@@ -151,7 +140,7 @@ class ForwardingTest {
     @Test
     void aForwarderThatSendsMoreThanAgreedLosesItsSession() {
         Pair.Link link = pair.linkUp();
-        attached();
+        pair.attach();
         for (int i = 0; i <= Limits.REQUESTS; i++) {
             pair.hostedSessions.received(
                     link, new ToHolder(Pair.VOLUME, pair.epoch, 1, new ForwardRequest.Flush(i)));
@@ -166,7 +155,7 @@ class ForwardingTest {
     @Test
     void aRequestBeyondTheEndIsRefused() {
         Pair.Link link = pair.linkUp();
-        AttachedVolume volume = attached();
+        AttachedVolume volume = pair.attach().volume();
         pair.hostedSessions.received(
                 link,
                 new ToHolder(
@@ -174,8 +163,7 @@ class ForwardingTest {
                         pair.epoch,
                         1,
                         new ForwardRequest.Trim(5, Long.MAX_VALUE, Long.MAX_VALUE, false)));
-        Pair.Got<byte[]> read = new Pair.Got<>();
-        volume.read(pair.content.length, 1, read);
+        Pair.Got<byte[]> read = Pair.read(volume, pair.content.length, 1);
         pair.settle();
         assertEquals(Optional.of(ErrorCode.INVALID), read.failure);
         assertEquals(List.of(), pair.lastAttachment().executed);
@@ -185,9 +173,8 @@ class ForwardingTest {
     @Test
     void aSessionOpensOnlyWhenTheRequestsOfTheOneBeforeAreFinished() {
         Pair.Link first = pair.linkUp();
-        AttachedVolume before = attached();
-        Pair.Got<Done> unanswered = new Pair.Got<>();
-        before.write(0, new byte[] {1}, false, unanswered);
+        AttachedVolume before = pair.attach().volume();
+        Pair.Got<Done> unanswered = Pair.write(before, 1);
         first.deliverToHolder(); // executed, not answered
         ManualVolume old = pair.lastAttachment();
         pair.linkDownHere();
@@ -210,12 +197,12 @@ class ForwardingTest {
     @Test
     void aRequestThatComesAfterItsSessionIsDiscarded() {
         Pair.Link first = pair.linkUp();
-        AttachedVolume before = attached();
-        before.write(0, new byte[] {1}, false, new Pair.Got<>());
+        AttachedVolume before = pair.attach().volume();
+        Pair.write(before, 1);
         pair.linkDownHere(); // with the write in flight
         pair.linkUp();
-        AttachedVolume after = attached();
-        after.write(0, new byte[] {2}, false, new Pair.Got<>());
+        AttachedVolume after = pair.attach().volume();
+        Pair.write(after, 2);
         pair.settle();
 
         first.deliverToHolder();
@@ -232,10 +219,9 @@ class ForwardingTest {
         pair.open();
         pair.linkDownHere(); // with the hello in flight
         pair.linkUp();
-        AttachedVolume after = attached();
+        AttachedVolume after = pair.attach().volume();
         first.deliverToHolder();
-        Pair.Got<byte[]> read = new Pair.Got<>();
-        after.read(0, 1, read);
+        Pair.Got<byte[]> read = Pair.read(after, 0, 1);
         pair.settle();
         assertTrue(read.result.isPresent());
         assertEquals(1, pair.attachments.size());
@@ -265,11 +251,10 @@ class ForwardingTest {
     @Test
     void theEndOfAnEpochLosesTheSessionAndAnswersNothing() {
         Pair.Link link = pair.linkUp();
-        AttachedVolume volume = attached();
+        AttachedVolume volume = pair.attach().volume();
         List<String> told = new ArrayList<>();
         volume.onLost(() -> told.add("lost"));
-        Pair.Got<Done> write = new Pair.Got<>();
-        volume.write(0, new byte[] {1}, false, write);
+        Pair.Got<Done> write = Pair.write(volume, 1);
         link.deliverToHolder();
         ManualVolume old = pair.lastAttachment();
         old.lose();
@@ -277,7 +262,7 @@ class ForwardingTest {
         link.deliverFromHolder();
         assertEquals(List.of("lost"), told);
 
-        AttachedVolume next = attached(); // waits for nothing: the old epoch is fenced
+        AttachedVolume next = pair.attach().volume(); // waits for nothing: the old epoch is fenced
         old.answerAll();
         pair.settle();
         assertEquals(0, write.answers);
@@ -290,7 +275,7 @@ class ForwardingTest {
     @Test
     void aRequestOfAnotherEpochIsDiscarded() {
         Pair.Link link = pair.linkUp();
-        attached();
+        pair.attach();
         pair.hostedSessions.received(
                 link,
                 new ToHolder(
@@ -304,7 +289,7 @@ class ForwardingTest {
     @Test
     void clientsShareASessionAndTheLastOneEndsIt() {
         pair.linkUp();
-        AttachedVolume one = attached();
+        AttachedVolume one = pair.attach().volume();
         assertTrue(pair.forwarder.reaches(Pair.VOLUME));
         Pair.Got<Route> other = new Pair.Got<>();
         pair.forwarder.open(Pair.VOLUME, other);
@@ -327,9 +312,8 @@ class ForwardingTest {
                 "v",
                 Pair.HOLDER,
                 Reply.of(route -> route.volume().detach(), (_, message) -> fail(message)));
-        AttachedVolume stays = attached();
-        Pair.Got<byte[]> read = new Pair.Got<>();
-        stays.read(0, 1, read);
+        AttachedVolume stays = pair.attach().volume();
+        Pair.Got<byte[]> read = Pair.read(stays, 0, 1);
         pair.settle();
         assertTrue(read.result.isPresent());
     }
@@ -337,7 +321,7 @@ class ForwardingTest {
     @Test
     void theEndOfALinkDetachesAtTheHolder() {
         Pair.Link link = pair.linkUp();
-        AttachedVolume volume = attached();
+        AttachedVolume volume = pair.attach().volume();
         volume.flush(new Pair.Got<>());
         link.deliverToHolder();
         pair.hostedSessions.closed(link);
@@ -352,9 +336,7 @@ class ForwardingTest {
         pair.linkUp();
         pair.untold = true;
         for (int client = 0; client < 2; client++) {
-            Pair.Got<Route> got = pair.open();
-            pair.settle();
-            assertTrue(got.result.orElseThrow().untold());
+            assertTrue(pair.attach().untold());
         }
         assertEquals(1, pair.hostedSessions.sessions());
     }
@@ -375,10 +357,9 @@ class ForwardingTest {
     }
 
     private AttachedVolume openedUntold(boolean untold) {
-        Pair.Got<Route> got = pair.open();
-        pair.settle();
-        assertEquals(untold, got.result.orElseThrow().untold());
-        return got.result.orElseThrow().volume();
+        Route route = pair.attach();
+        assertEquals(untold, route.untold());
+        return route.volume();
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.WireCodec;
 import io.ashlar.dataplane.volume.Admission;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -219,6 +221,32 @@ final class Pair {
     Got<Route> open() {
         Got<Route> got = new Got<>();
         forwarder.open(VOLUME, "v", HOLDER, got);
+        return got;
+    }
+
+    /** Opens the volume at the forwarder, which must succeed. */
+    Route attach() {
+        Got<Route> got = open();
+        settle();
+        return got.result.orElseThrow();
+    }
+
+    /** Writes the first byte of a volume. */
+    static Got<Done> write(AttachedVolume volume, int value) {
+        Got<Done> got = new Got<>();
+        volume.write(0, new byte[] {(byte) value}, false, got);
+        return got;
+    }
+
+    static Got<Done> flush(AttachedVolume volume) {
+        Got<Done> got = new Got<>();
+        volume.flush(got);
+        return got;
+    }
+
+    static Got<byte[]> read(AttachedVolume volume, long offset, int length) {
+        Got<byte[]> got = new Got<>();
+        volume.read(offset, length, got);
         return got;
     }
 
