@@ -657,6 +657,7 @@ final class ExtentCoordinator implements Writes.Listener {
                 Optional.ofNullable(resyncs.remove(added)).ifPresent(Resync::releaseBudget);
                 writes.stopSending(added);
                 state.stopJoining(added);
+                repair.joined(added);
                 if (!state.member(added)) {
                     added.reset(state.now());
                 } else if (added.ready() && !added.suspect()) {

@@ -122,6 +122,17 @@ final class VersionRepair {
         lost.forget(target.mirror());
     }
 
+    /**
+     * Called when a resync's target has become a member. All its versions count from now on, so
+     * neither earlier searches nor the one in progress cover it.
+     */
+    void joined(MirrorSession member) {
+        lost.forget(member.mirror());
+        if (queries.removeIf(query -> query.session() == member && !query.member())) {
+            writeIfRead();
+        }
+    }
+
     /** Starts on the next blocks, unless a repair is in progress. Pages take turns. */
     void advance() {
         if (step != Step.IDLE || queued.isEmpty()) {

@@ -13,6 +13,8 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.metadata.model.SnapshotGroup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that repairs, resyncs and retirements keep every version that some mirror can read. */
 final class OldVersionsTest {
@@ -231,6 +233,32 @@ final class OldVersionsTest {
         block.serve(5000);
         assertEquals(List.of(A), inSync());
         assertEquals("2 9", block.flushedOn(A));
+    }
+
+    /** The search ends before the new mirror joins, or after it because of a slow disk. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMirrorThatWasSearchedDuringItsResyncDoesNotLeaveWithTheLastCopy(boolean slow) {
+        given("2 9", "2 9");
+        block.put(C, "0");
+        fixture.place(C);
+        fixture.readRows();
+        fixture.linkReturns(C);
+        for (int i = 0; i < 200 && fixture.notes(Note.BlocksCopied.class).isEmpty(); i++) {
+            block.serve(25);
+        }
+        block.put(A, "2! 9");
+        block.put(B, "2! 9");
+        block.hang(A, slow);
+        block.scrub(A);
+        block.serve(3000);
+        assertEquals(List.of(A, B, C), inSync());
+        block.hang(A, false);
+
+        fixture.retire(C);
+        block.serve(5000);
+        assertEquals(List.of(A, B), inSync());
+        assertEquals("2 9", block.on(A));
     }
 
     @Test
