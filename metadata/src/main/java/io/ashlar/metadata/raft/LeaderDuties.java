@@ -79,7 +79,7 @@ import org.slf4j.LoggerFactory;
  * commands through the log.
  *
  * <p>While this peer is not the leader, the thread only checks that Ratis is still running, and
- * tracks how long servers have been down.
+ * tracks how long servers have been down and volumes have been deleted.
  */
 final class LeaderDuties implements Leadership, AutoCloseable {
 
@@ -479,6 +479,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     private List<Command> watch(TablesView view) {
         repairs.watch(view, System.nanoTime());
+        deletedVolumes.watch(view, System.nanoTime());
         return List.of();
     }
 

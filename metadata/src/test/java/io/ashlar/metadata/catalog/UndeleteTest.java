@@ -234,6 +234,7 @@ class UndeleteTest {
     void aForwardJumpOfTheClockDoesNotShortenThePeriod() {
         DeletedVolumeExpiry leader =
                 new DeletedVolumeExpiry(c.now - HOUR_MILLIS, -HOUR_MILLIS * 1_000_000);
+        assertEquals(List.of(), leader.due(c.tables, c.now, 0));
         c.accepted(DELETE);
         c.now += 1000 * HOUR_MILLIS;
         c.make("later");
@@ -246,6 +247,33 @@ class UndeleteTest {
         }
         DeletedVolumeExpiry justBooted = new DeletedVolumeExpiry(c.now, 0);
         assertEquals(List.of(), justBooted.due(c.tables, c.now, 0));
+    }
+
+    @Test
+    void aPeerThatStartsWithAWrongClockCountsOnlyTheTimeThatEventsShow() {
+        c.accepted(DELETE);
+        long half = HOUR_MILLIS / 2;
+        c.now += half;
+        c.make("before");
+        c.now += 1000 * HOUR_MILLIS;
+        DeletedVolumeExpiry leader = new DeletedVolumeExpiry(c.now, 0);
+
+        for (long passed : List.of(0L, half - 1, half)) {
+            assertEquals(
+                    passed < half ? 0 : 1,
+                    leader.due(c.tables, c.now + passed, passed * 1_000_000).size());
+            c.make("after-" + passed);
+        }
+    }
+
+    @Test
+    void aDeletionUnderALeaderWhoseClockIsBehindGetsItsWholePeriod() {
+        long correct = c.now + 1000 * HOUR_MILLIS;
+        assertEquals(List.of(), due(c.tables, correct));
+        c.accepted(DELETE);
+
+        assertEquals(List.of(), due(c.tables, correct + HOUR_MILLIS - 1));
+        assertEquals(1, due(c.tables, correct + HOUR_MILLIS).size());
     }
 
     @Test

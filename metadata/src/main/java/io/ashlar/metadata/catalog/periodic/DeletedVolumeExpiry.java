@@ -1,37 +1,45 @@
 package io.ashlar.metadata.catalog.periodic;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Finds the deleted volumes whose undelete period has ended. Each pass continues where the last one
- * stopped, so its cost does not grow with their number. Runs on the leader's loop.
+ * Finds the deleted volumes whose undelete period has ended. Each poll continues where the last one
+ * stopped, so its cost does not grow with their number. Not thread-safe.
  *
- * <p>A purge cannot be undone, so a forward jump of the clock does not count towards a period.
+ * <p>A purge cannot be undone, and any peer's clock may be wrong. So every peer, leader or not,
+ * also measures the period on its monotonic clock. The time before its start counts only up to the
+ * last cluster event.
  */
 public final class DeletedVolumeExpiry {
 
     private static final int MAX_EXAMINED = 256;
     private static final int MAX_PURGES = 16;
 
-    /** A smaller difference between the clocks may come from reading them at different moments. */
-    private static final long MIN_JUMP_MILLIS = 10_000;
-
     /** The time in which a machine that has booted with a wrong clock is expected to correct it. */
     private static final long SETTLING_MILLIS = Duration.ofMinutes(15).toMillis();
+
+    private record Deletion(VolumeId volume, long atMillis) {}
+
+    /** One pass over all deleted volumes, with this peer's uptime in ms at each deletion. */
+    private record Pass(long startUptime, Map<Deletion, Long> uptimes) {}
 
     private final long startMillis;
     private final long startNanos;
 
-    /** The sum of the clock's jumps since the start. */
-    private long jumpedMillis;
+    /** The time of the last cluster event before the start; 0 if unknown. */
+    private long lastEventMillis;
 
-    private long uptimeAtJump;
+    private Pass current = new Pass(0, new HashMap<>());
+    private Pass previous = current;
     private String after = "";
 
     /** Takes the peer's start, in ms since 1970 and on the monotonic clock. */
@@ -40,13 +48,21 @@ public final class DeletedVolumeExpiry {
         this.startNanos = startNanos;
     }
 
+    /** Notes new deletions while this peer is not the leader. */
+    public void watch(TablesView tables, long nowNanos) {
+        due(tables, Long.MIN_VALUE, nowNanos);
+    }
+
     /** Returns the commands to propose at this time of the two clocks. */
     public List<Command> due(TablesView tables, long nowMillis, long nowNanos) {
         long uptime = Duration.ofNanos(nowNanos - startNanos).toMillis();
-        long jump = nowMillis - (startMillis + uptime + jumpedMillis);
-        if (Math.abs(jump) >= MIN_JUMP_MILLIS) {
-            jumpedMillis += jump;
-            uptimeAtJump = uptime;
+        tables.news()
+                .get(tables.newsRange().next() - 1)
+                .filter(event -> event.atMillis() < startMillis)
+                .ifPresent(event -> lastEventMillis = event.atMillis());
+        if (after.isEmpty()) {
+            previous = current;
+            current = new Pass(uptime, new HashMap<>());
         }
         List<Command> due = new ArrayList<>();
         List<DeletedVolume> rows = DeletionRule.page(tables, "", after, MAX_EXAMINED);
@@ -71,9 +87,18 @@ public final class DeletedVolumeExpiry {
 
     private boolean hasExpired(DeletedVolume row, long nowMillis, long uptime) {
         long period = row.expiresMillis() - row.deletedMillis();
-        // A whole period without a jump has passed, whatever the clock showed before.
-        long ignored = uptime - uptimeAtJump >= period ? 0 : Math.max(0, jumpedMillis);
-        return row.expiresMillis() <= nowMillis - ignored
+        long age = uptime - noteDeletion(row);
+        return row.expiresMillis() <= nowMillis
+                && age >= period
                 && uptime >= Math.min(period, SETTLING_MILLIS);
+    }
+
+    /** Returns the uptime at a deletion, which is negative if it preceded the start. */
+    private long noteDeletion(DeletedVolume row) {
+        Deletion deletion = new Deletion(row.volume(), row.deletedMillis());
+        long ageAtStart = Math.max(0, lastEventMillis - row.deletedMillis());
+        long uptime = previous.uptimes.getOrDefault(deletion, previous.startUptime - ageAtStart);
+        current.uptimes.put(deletion, uptime);
+        return uptime;
     }
 }
