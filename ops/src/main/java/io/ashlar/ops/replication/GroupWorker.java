@@ -366,7 +366,9 @@ final class GroupWorker {
                                 .withPeer(
                                         status.peerCluster(),
                                         status.peerRole().filter(_ -> state.forced()));
-                return store(state.promoted());
+                store(state.promoted());
+                // The next step calls the remote, whose hang must not delay other promotions.
+                return Next.AFTER_PERIOD;
             }
             return state.pending()
                     .filter(point -> point.kind() == ReplicationPoint.Kind.RECEIVED)

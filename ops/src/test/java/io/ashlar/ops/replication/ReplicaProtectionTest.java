@@ -133,6 +133,23 @@ class ReplicaProtectionTest {
         assertEquals(List.of(), holds());
     }
 
+    /** A further step would call the lost cluster, and keep other promotions waiting. */
+    @Test
+    void theCycleOfAForcedPromotionEndsWithIt() {
+        write(0);
+        replica.afterCommand =
+                () -> {
+                    if (replica.state().content() == ReplicationState.Content.MIXED) {
+                        replica.catalog.submit(
+                                new Command.ChangeRole(ModelSite.GROUP, RoleChange.FORCE_PROMOTE));
+                    }
+                };
+        cycle();
+
+        assertEquals(GroupRole.PRIMARY, replica.state().role());
+        assertFalse(primary.group().isSplit(), "the former primary was called");
+    }
+
     @Test
     void onlyTheBadBlocksAreFetchedFromAnIdlePrimary() {
         log(replica).corrupt(1);
