@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.RoleChange;
+import io.ashlar.metadata.table.Tables;
 import io.ashlar.ops.action.volume.DiskIdentities;
 import io.ashlar.ops.report.Warning;
 import java.time.Duration;
@@ -107,6 +108,21 @@ class SettingsCopyTest {
         VolumeSettings source = VolumeSettings.of(new VolumePolicy(3, 1).withMinCopies(3));
         assertEquals(3, source.withMirrors(4).get(VolumeSetting.MIN_COPIES));
         assertEquals(2, source.withMirrors(2).get(VolumeSetting.MIN_COPIES));
+    }
+
+    @Test
+    void theMinimumOfCopiesReachesTheReplica() {
+        assertFollows();
+        for (ModelSite site : List.of(primary, replica)) {
+            VolumeRow data = site.volume("data").volume();
+            ((Tables) site.catalog.tables())
+                    .volumes()
+                    .put(data.id(), data.withPolicy(new VolumePolicy(2, 1)));
+        }
+        configure(new VolumePolicy(2, 1).withMinCopies(2));
+        cycle(replica, primary);
+
+        assertEquals(2, replica.volume("data").volume().policy().minCopies());
     }
 
     @Test
