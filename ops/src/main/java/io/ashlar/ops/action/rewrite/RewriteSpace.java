@@ -110,7 +110,7 @@ final class RewriteSpace {
                 attempt.row().progress().mixed()
                         ? attempt.written()
                         : unshared((_, ranges) -> ExtentBytes.ofData(volume, ranges));
-        long saved = replaced.total() == 0 ? 0 : maxSavedBytes();
+        long saved = replaced.total() == 0 ? 0 : maxSavedBytes(cluster, volume);
         ExtentBytes freed = replaced.minusInEach(saved);
         long plainBytes = needed.total();
         // A device that learns of a reservation late counts the writes until then twice.
@@ -197,7 +197,7 @@ final class RewriteSpace {
      * Returns an upper bound of what compression saves in any mirror. The devices' reports decide,
      * because a volume without the setting may have compressed blocks.
      */
-    private long maxSavedBytes() {
+    static long maxSavedBytes(ClusterAccess cluster, VolumeRow volume) {
         if (volume.policy().key().isPresent()) {
             return 0;
         }
