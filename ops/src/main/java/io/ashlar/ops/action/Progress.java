@@ -14,6 +14,11 @@ public interface Progress {
      */
     void show(double fraction, long bytes);
 
+    /** Like {@link #show}, for a pass that only reads, after which the copy may be refused. */
+    default void showCheck(double fraction, long bytes) {
+        show(fraction, bytes);
+    }
+
     /** Reports why the copy does not advance. It is called once for each wait. */
     default void waits(String reason) {}
 

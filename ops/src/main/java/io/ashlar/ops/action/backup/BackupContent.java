@@ -64,7 +64,7 @@ final class BackupContent implements RewriteContent {
     /** Reads the whole backup as the restore will, and discards the data. */
     @Override
     public void check() {
-        writeTo(RestoreTarget.DISCARD);
+        read(RestoreTarget.DISCARD, /* isCheck= */ true);
     }
 
     @Override
@@ -81,7 +81,7 @@ final class BackupContent implements RewriteContent {
             return Optional.empty();
         }
         StoredBytes stored = StoredBytes.atMost(volume);
-        writeTo(stored);
+        read(stored, /* isCheck= */ true);
         return Optional.of(
                 stored.bytes()
                         .combine(
@@ -101,6 +101,10 @@ final class BackupContent implements RewriteContent {
 
     /** Writes the backup to a target that reads as zeros. */
     void writeTo(RestoreTarget target) {
+        read(target, /* isCheck= */ false);
+    }
+
+    private void read(RestoreTarget target, boolean isCheck) {
         Progress progress = newProgress.get();
         try {
             skipped =
@@ -108,7 +112,9 @@ final class BackupContent implements RewriteContent {
                             backup,
                             target,
                             source.skipUnreadable(),
-                            done -> progress.show(done, backup.size()));
+                            isCheck
+                                    ? done -> progress.showCheck(done, backup.size())
+                                    : done -> progress.show(done, backup.size()));
         } finally {
             progress.end();
         }

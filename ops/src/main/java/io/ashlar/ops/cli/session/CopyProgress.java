@@ -54,6 +54,11 @@ public final class CopyProgress implements Progress {
             begun = true;
             BackgroundCommand.workBegins();
         }
+        showCheck(fraction, bytes);
+    }
+
+    @Override
+    public void showCheck(double fraction, long bytes) {
         long now = nanoTime.getAsLong();
         Duration interval = terminal ? REDRAW_INTERVAL : LINE_INTERVAL;
         if (complete || (fraction < 1 && now - shownNanos <= interval.toNanos())) {

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CopyProgressTest {
 
@@ -31,6 +34,22 @@ class CopyProgressTest {
         String output = copy(true);
         assertEquals(100, output.chars().filter(c -> c == '\r').count());
         assertEquals(output.length() - 1, output.indexOf('\n'));
+    }
+
+    @Test
+    void aCheckDoesNotTellTheCallerOfABackgroundCommandThatWorkHasBegun(@TempDir Path directory) {
+        Path marker = directory.resolve("started");
+        CopyProgress progress =
+                new CopyProgress(new PrintWriter(new StringWriter()), false, () -> 0);
+        System.setProperty("ashlar.background.marker", marker.toString());
+        try {
+            progress.showCheck(0.5, 1);
+            assertFalse(Files.exists(marker));
+            progress.show(0.5, 1);
+            assertTrue(Files.exists(marker));
+        } finally {
+            System.clearProperty("ashlar.background.marker");
+        }
     }
 
     @Test
