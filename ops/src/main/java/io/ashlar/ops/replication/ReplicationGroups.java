@@ -94,7 +94,12 @@ public final class ReplicationGroups {
             if (condition.test(group)) {
                 return group;
             }
-            wait.pause("the transfer of group '" + name + "'");
+            String failure = group.row().status().failure();
+            wait.pause(
+                    "the transfer of group '%s'%s"
+                            .formatted(
+                                    name,
+                                    failure.isEmpty() ? "" : " (last error: " + failure + ")"));
         }
     }
 
