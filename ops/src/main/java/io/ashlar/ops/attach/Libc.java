@@ -84,114 +84,100 @@ final class Libc {
     }
 
     static int socket(int domain, int type, int protocol) {
-        return (int) make((state, _) -> (int) SOCKET.invokeExact(state, domain, type, protocol));
+        return make((state, _) -> (int) SOCKET.invokeExact(state, domain, type, protocol));
     }
 
     static int connect(int socket, byte[] address) {
-        return (int)
-                make((state, arena) ->
-                        (int)
-                                CONNECT.invokeExact(
-                                        state,
-                                        socket,
-                                        arena.allocateFrom(JAVA_BYTE, address),
-                                        address.length));
+        return make((state, arena) ->
+                (int)
+                        CONNECT.invokeExact(
+                                state,
+                                socket,
+                                arena.allocateFrom(JAVA_BYTE, address),
+                                address.length));
     }
 
     static int bind(int socket, byte[] address) {
-        return (int)
-                make((state, arena) ->
-                        (int)
-                                BIND.invokeExact(
-                                        state,
-                                        socket,
-                                        arena.allocateFrom(JAVA_BYTE, address),
-                                        address.length));
+        return make((state, arena) ->
+                (int)
+                        BIND.invokeExact(
+                                state,
+                                socket,
+                                arena.allocateFrom(JAVA_BYTE, address),
+                                address.length));
     }
 
     static int setOption(int socket, int level, int name, byte[] value) {
-        return (int)
-                make((state, arena) ->
-                        (int)
-                                SET_OPTION.invokeExact(
-                                        state,
-                                        socket,
-                                        level,
-                                        name,
-                                        arena.allocateFrom(JAVA_BYTE, value),
-                                        value.length));
+        return make((state, arena) ->
+                (int)
+                        SET_OPTION.invokeExact(
+                                state,
+                                socket,
+                                level,
+                                name,
+                                arena.allocateFrom(JAVA_BYTE, value),
+                                value.length));
     }
 
     /** Fills {@code value}, whose length must be that of the option. */
     static int option(int socket, int level, int name, byte[] value) {
-        return (int)
-                make((state, arena) -> {
-                    MemorySegment buffer = arena.allocate(value.length);
-                    MemorySegment length = arena.allocateFrom(JAVA_INT, value.length);
-                    int result =
-                            (int)
-                                    GET_OPTION.invokeExact(
-                                            state, socket, level, name, buffer, length);
-                    MemorySegment.copy(buffer, JAVA_BYTE, 0, value, 0, value.length);
-                    return result;
-                });
+        return make((state, arena) -> {
+            MemorySegment buffer = arena.allocate(value.length);
+            MemorySegment length = arena.allocateFrom(JAVA_INT, value.length);
+            int result = (int) GET_OPTION.invokeExact(state, socket, level, name, buffer, length);
+            MemorySegment.copy(buffer, JAVA_BYTE, 0, value, 0, value.length);
+            return result;
+        });
     }
 
     /** Returns the number of bytes sent. */
     static int send(int socket, byte[] bytes, int flags) {
-        return (int)
-                make((state, arena) ->
-                        (long)
-                                SEND.invokeExact(
-                                        state,
-                                        socket,
-                                        arena.allocateFrom(JAVA_BYTE, bytes),
-                                        (long) bytes.length,
-                                        flags));
+        return make((state, arena) ->
+                (long)
+                        SEND.invokeExact(
+                                state,
+                                socket,
+                                arena.allocateFrom(JAVA_BYTE, bytes),
+                                (long) bytes.length,
+                                flags));
     }
 
     /** Receives at most the remaining bytes of {@code into}, and returns their number. */
     static int receive(int socket, ByteBuffer into, int flags) {
-        return (int)
-                make((state, arena) -> {
-                    MemorySegment buffer = arena.allocate(into.remaining());
-                    long length =
-                            (long)
-                                    RECEIVE.invokeExact(
-                                            state, socket, buffer, buffer.byteSize(), flags);
-                    if (length > 0) {
-                        into.put(buffer.asSlice(0, length).asByteBuffer());
-                    }
-                    return length;
-                });
+        return make((state, arena) -> {
+            MemorySegment buffer = arena.allocate(into.remaining());
+            long length =
+                    (long) RECEIVE.invokeExact(state, socket, buffer, buffer.byteSize(), flags);
+            if (length > 0) {
+                into.put(buffer.asSlice(0, length).asByteBuffer());
+            }
+            return length;
+        });
     }
 
     /** Waits until the descriptor is readable; returns 0 on timeout. */
     static int pollReadable(int descriptor, int millis) {
-        return (int)
-                make((state, arena) -> {
-                    MemorySegment one = arena.allocate(8, 4);
-                    one.set(JAVA_INT, 0, descriptor);
-                    one.set(JAVA_SHORT, 4, POLLIN);
-                    return (int) POLL.invokeExact(state, one, 1L, millis);
-                });
+        return make((state, arena) -> {
+            MemorySegment one = arena.allocate(8, 4);
+            one.set(JAVA_INT, 0, descriptor);
+            one.set(JAVA_SHORT, 4, POLLIN);
+            return (int) POLL.invokeExact(state, one, 1L, millis);
+        });
     }
 
     static int open(String path, int flags) {
-        return (int)
-                make((state, arena) ->
-                        (int) OPEN.invokeExact(state, arena.allocateFrom(path), flags));
+        return make(
+                (state, arena) -> (int) OPEN.invokeExact(state, arena.allocateFrom(path), flags));
     }
 
     static int ioctl(int descriptor, long request, byte[] argument) {
-        return (int)
-                make((state, arena) ->
-                        (int)
-                                IOCTL.invokeExact(
-                                        state,
-                                        descriptor,
-                                        request,
-                                        arena.allocateFrom(JAVA_BYTE, argument)));
+        return make((state, arena) ->
+                (int)
+                        IOCTL.invokeExact(
+                                state,
+                                descriptor,
+                                request,
+                                arena.allocateFrom(JAVA_BYTE, argument)));
     }
 
     static void shutdown(int socket) {
@@ -214,14 +200,14 @@ final class Libc {
         }
     }
 
-    private static long make(Call call) {
+    private static int make(Call call) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
             while (true) {
                 long result = call.make(state, arena);
                 int error = result < 0 ? (int) ERRNO.get(state, 0L) : 0;
                 if (error != EINTR) {
-                    return result < 0 ? -error : result;
+                    return result < 0 ? -error : (int) result;
                 }
             }
         } catch (Throwable e) {
