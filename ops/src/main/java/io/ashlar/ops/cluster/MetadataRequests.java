@@ -54,6 +54,18 @@ public interface MetadataRequests {
         return ask(new Query.ShowVolume(name, true), Answer.Volume.class).view();
     }
 
+    /** Runs a query for one volume; empty if there is no such volume. */
+    default Optional<VolumeView> findView(Query query) {
+        try {
+            return Optional.of(ask(query, Answer.Volume.class).view());
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
     /** Reads a volume's row by name, if it exists. */
     default Optional<VolumeRow> findVolume(String name) {
         return ask(new Query.ListVolumes(false, VolumeSelection.named(name)), Answer.Volumes.class)
@@ -83,15 +95,8 @@ public interface MetadataRequests {
     default Map<VolumeId, String> names(Collection<VolumeId> volumes) {
         Map<VolumeId, String> names = new HashMap<>();
         for (VolumeId id : Set.copyOf(volumes)) {
-            try {
-                names.put(
-                        id,
-                        ask(new Query.ReadVolume(id), Answer.Volume.class).view().volume().name());
-            } catch (StorageException e) {
-                if (e.code() != ErrorCode.NOT_FOUND) {
-                    throw e;
-                }
-            }
+            findView(new Query.ReadVolume(id))
+                    .ifPresent(view -> names.put(id, view.volume().name()));
         }
         return names;
     }

@@ -6,6 +6,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -223,10 +224,6 @@ public record Overview(
 
     private static <A extends Answer> A ask(
             MetadataClient metadata, Query query, Class<A> expected) {
-        Answer answer = metadata.ask(query);
-        if (answer instanceof Answer.Rejected(var code, String message)) {
-            throw new StorageException(code, message);
-        }
-        return expected.cast(answer);
+        return Rejections.expect(metadata.ask(query), expected);
     }
 }

@@ -147,16 +147,16 @@ public final class SiteResume {
 
     private void find() {
         List<VolumeView> views = new ArrayList<>();
-        VolumeLookup lookup = new VolumeLookup(MetadataRequests.over(metadata));
+        MetadataRequests cluster = MetadataRequests.over(metadata);
         VolumeSelection unavailable =
                 new VolumeSelection("", Optional.of(VolumeState.UNAVAILABLE), "", 0);
         for (VolumeRow row :
                 Answers.volumePages(metadata).withRetained().all(true, unavailable).volumes()) {
-            lookup.read(new Query.ReadVolume(row.id()))
+            cluster.findView(new Query.ReadVolume(row.id()))
                     .filter(VolumeReference::hasName)
                     .ifPresent(views::add);
         }
-        views.addAll(lookup.withoutName());
+        views.addAll(new VolumeLookup(cluster).withoutName());
         Map<VolumeId, VolumeCondition> conditions = Conditions.ofViews(metadata, views);
         for (VolumeView view : views) {
             Optional.ofNullable(conditions.get(view.volume().id()))
@@ -334,9 +334,9 @@ public final class SiteResume {
         if (others.stream().anyMatch(other -> other.name().equals(name))) {
             return;
         }
-        VolumeLookup lookup = new VolumeLookup(MetadataRequests.over(metadata));
+        MetadataRequests cluster = MetadataRequests.over(metadata);
         Polling polling = new Polling();
-        while (lookup.read(new Query.ReadVolume(volume.view.volume().id()))
+        while (cluster.findView(new Query.ReadVolume(volume.view.volume().id()))
                 .filter(view -> view.extents().stream().anyMatch(ExtentRow::overridden))
                 .isPresent()) {
             if (polling.exceeds(TIMEOUT)) {

@@ -97,19 +97,8 @@ public final class BlockedCopies {
 
     /** Returns empty if the volume was removed after the report. */
     private Optional<VolumeView> volume(UnreadableRange range) {
-        try {
-            return Optional.of(
-                    Answers.retryWhileUnavailable(() ->
-                                    metadata.ask(
-                                            new Query.ReadVolume(range.volume()),
-                                            Answer.Volume.class))
-                            .view());
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return Answers.retryWhileUnavailable(
+                () -> metadata.findView(new Query.ReadVolume(range.volume())));
     }
 
     private static StorageException blocked(UnreadableRange range, VolumeView view) {

@@ -165,8 +165,7 @@ public final class DeletedSnapshots {
 
     /** Reads a volume once. It is absent if its last clone has just released it. */
     private Optional<VolumeView> parent(VolumeId id) {
-        return parents.computeIfAbsent(
-                id, _ -> new VolumeLookup(metadata).read(new Query.ReadVolume(id)));
+        return parents.computeIfAbsent(id, _ -> metadata.findView(new Query.ReadVolume(id)));
     }
 
     private Optional<DeletedSnapshotsReport.Snapshot> describeIfDeleted(SnapshotKey key) {

@@ -124,8 +124,7 @@ public final class RecoverableVolumes {
                     new Command.PurgeVolume(id, volume.deletedMillis(), ""), Answer.Done.class);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.NOT_FOUND
-                    || new VolumeLookup(metadata)
-                            .read(new Query.ReadVolume(id))
+                    || metadata.findView(new Query.ReadVolume(id))
                             .filter(view -> !view.volume().deleted())
                             .isPresent()) {
                 throw e;

@@ -102,8 +102,8 @@ public final class VolumeClone {
     }
 
     private List<SnapshotRow> snapshots() {
-        return new VolumeLookup(MetadataRequests.over(metadata))
-                .read(new Query.ShowVolume(source, /* retained= */ true))
+        return MetadataRequests.over(metadata)
+                .findView(new Query.ShowVolume(source, /* retained= */ true))
                 .map(VolumeView::namedSnapshots)
                 .orElse(List.of());
     }

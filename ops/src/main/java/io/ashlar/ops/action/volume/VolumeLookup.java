@@ -49,10 +49,11 @@ public final class VolumeLookup {
     public Optional<VolumeView> find(String text) {
         Optional<VolumeReference> reference = VolumeReference.parse(text);
         if (reference.isPresent()) {
-            return read(new Query.ReadVolume(reference.get().id()))
+            return metadata.findView(new Query.ReadVolume(reference.get().id()))
                     .filter(view -> view.volume().name().equals(reference.get().name()));
         }
-        return read(new Query.ShowVolume(text, /* retained= */ true)).or(() -> formerOwner(text));
+        return metadata.findView(new Query.ShowVolume(text, /* retained= */ true))
+                .or(() -> formerOwner(text));
     }
 
     /**
@@ -61,7 +62,7 @@ public final class VolumeLookup {
     public Answer.Volumes withId(VolumeId id, VolumeSelection among) {
         while (true) {
             Optional<VolumeRow> row =
-                    read(new Query.ReadVolume(id))
+                    metadata.findView(new Query.ReadVolume(id))
                             .map(VolumeView::volume)
                             .filter(volume -> volume.live() && !DrillVolume.isName(volume.name()));
             if (row.isEmpty()) {
@@ -100,17 +101,5 @@ public final class VolumeLookup {
                                             .collect(Collectors.joining(" or "))));
         }
         return found.stream().findFirst();
-    }
-
-    /** Returns empty if the query finds no volume. */
-    public Optional<VolumeView> read(Query query) {
-        try {
-            return Optional.of(metadata.ask(query, Answer.Volume.class).view());
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 }

@@ -6,7 +6,6 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.csi.service.ClusterCalls;
-import io.ashlar.ops.csi.service.NamedSnapshot;
 import io.ashlar.ops.csi.service.OperationLocks;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,7 +43,7 @@ final class AbandonedRestores {
         Map<String, ClaimName> claims = new HashMap<>(restores.begun());
         Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
         for (RewriteRow rewrite : cluster.ask(all, Answer.Rewrites.class).rows()) {
-            NamedSnapshot.read(cluster, new Query.ReadVolume(rewrite.volume()))
+            cluster.findView(new Query.ReadVolume(rewrite.volume()))
                     .ifPresent(view -> add(view.volume(), claims));
         }
         return claims;

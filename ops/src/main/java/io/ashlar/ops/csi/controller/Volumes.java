@@ -155,7 +155,7 @@ public final class Volumes {
     }
 
     private Optional<VolumeView> find(String name) {
-        return NamedSnapshot.read(cluster, new Query.ShowVolume(name));
+        return cluster.findView(new Query.ShowVolume(name));
     }
 
     private VolumeView view(String name) {

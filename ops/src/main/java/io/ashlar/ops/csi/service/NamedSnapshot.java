@@ -1,15 +1,11 @@
 package io.ashlar.ops.csi.service;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.csi.message.Snapshot;
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +17,7 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
 
     /** Finds a snapshot, whether it is taken or only planned. */
     public static Optional<NamedSnapshot> find(ClusterCalls cluster, SnapshotName name) {
-        return read(cluster, new Query.ShowVolume(name.volume(), /* retained= */ true)).stream()
+        return cluster.findView(new Query.ShowVolume(name.volume(), /* retained= */ true)).stream()
                 .flatMap(view -> view.namedSnapshots().stream())
                 .filter(row -> row.name().equals(name.snapshot()))
                 .map(row -> new NamedSnapshot(row, name.volume()))
@@ -44,7 +40,8 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
     public static List<NamedSnapshot> named(ClusterCalls cluster, String name) {
         return cluster.snapshots().named(name).stream()
                 .flatMap(row ->
-                        read(cluster, new Query.ReadVolume(row.volume()))
+                        cluster
+                                .findView(new Query.ReadVolume(row.volume()))
                                 .map(view -> new NamedSnapshot(row, view.volume().name()))
                                 .stream())
                 .toList();
@@ -53,7 +50,7 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
     /** Lists the snapshots of one volume, or of all if the name is empty. */
     public static List<NamedSnapshot> ofVolume(ClusterCalls cluster, String volume) {
         if (!volume.isEmpty()) {
-            return read(cluster, new Query.ShowVolume(volume, /* retained= */ true)).stream()
+            return cluster.findView(new Query.ShowVolume(volume, /* retained= */ true)).stream()
                     .flatMap(view -> view.namedSnapshots().stream())
                     .map(row -> new NamedSnapshot(row, volume))
                     .toList();
@@ -66,18 +63,6 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
                                 .map(name -> new NamedSnapshot(row, name))
                                 .stream())
                 .toList();
-    }
-
-    /** Reads a volume; empty if it does not exist. */
-    public static Optional<VolumeView> read(ClusterCalls cluster, Query query) {
-        try {
-            return Optional.of(cluster.ask(query, Answer.Volume.class).view());
-        } catch (StorageException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 
     public SnapshotName name() {
