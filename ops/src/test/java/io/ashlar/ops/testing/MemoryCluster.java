@@ -9,6 +9,7 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -18,6 +19,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.NewsRow;
@@ -104,12 +106,23 @@ public final class MemoryCluster extends FaultyClient {
         return new DeviceId(new UUID(4, number));
     }
 
+    /** Returns a report with the space of one device, and without a feature level. */
+    public static ServerReport spaceReport(String version, int device, long used, long free) {
+        var space = new ServerReport.DeviceSpace(deviceId(device), used, free);
+        return new ServerReport(version, List.of(), List.of(space));
+    }
+
     public static OfferedDevice device(int number, String path, long bytes) {
         return new OfferedDevice(deviceId(number), path, bytes);
     }
 
     /** Registers a server, which has not sent a heartbeat yet. */
     public void register(int number, String name, String zone, OfferedDevice... devices) {
+        register(number, name, zone, "127.0.0.1", devices);
+    }
+
+    public void register(
+            int number, String name, String zone, String host, OfferedDevice... devices) {
         servers.put(number, new ServerId(name));
         Command command =
                 new Command.RegisterServer(
@@ -117,8 +130,8 @@ public final class MemoryCluster extends FaultyClient {
                         new UUID(3, number),
                         number,
                         zone,
-                        new HostPort("127.0.0.1", 7000 + number),
-                        new HostPort("127.0.0.1", 8000 + number),
+                        new HostPort(host, 7000 + number),
+                        new HostPort(host, 8000 + number),
                         List.of(devices));
         assertInstanceOf(Answer.Registered.class, accept(command));
     }
@@ -131,6 +144,16 @@ public final class MemoryCluster extends FaultyClient {
     public void addServer(int number, String zone) {
         register(number, "server-" + number, zone, device(number, "/disk", 1L << 40));
         heartbeat(number, CURRENT);
+    }
+
+    /** Ends a server's session, as the leader does when its heartbeats stop. */
+    public void expire(int server) {
+        accept(new Command.ExpireServer(process(server).server(), server));
+    }
+
+    /** Lists the servers with their reports and problems. */
+    public Answer.Servers servers() {
+        return Answers.expect(deliver(new Query.ListServers(true)), Answer.Servers.class);
     }
 
     public Holder process(int server) {
@@ -178,6 +201,10 @@ public final class MemoryCluster extends FaultyClient {
                 deliver(new Command.CreateVolume(UUID.randomUUID(), name, bytes, 0, policy)));
     }
 
+    public void label(String volume, Map<String, String> labels) {
+        accept(new Command.SetLabels(volume, labels, Set.of()));
+    }
+
     /** Requests a snapshot, without taking it. */
     public void snapshot(String volume, String name, long atMillis) {
         var wanted = List.of(new Command.WantedSnapshot(volume, name));
@@ -189,6 +216,16 @@ public final class MemoryCluster extends FaultyClient {
         take(plannedBy(() -> snapshot(volume, name, now())));
     }
 
+    /** Gives a server the lease, and removes a mirror from the first extent's in-sync set. */
+    public synchronized void markOutOfSync(VolumeView view, MirrorId mirror, int coordinator) {
+        ExtentRow extent = view.extents().getFirst();
+        accept(new Command.AcquireLease(extent.volume(), process(coordinator), false));
+        var removal =
+                new Command.RemoveMember(
+                        extent.id(), epoch(extent.volume()), extent.setVersion(), mirror);
+        accept(new Command.ChangeMembers(List.of(removal)));
+    }
+
     /** Ends the lease of server 1. */
     public synchronized void release(VolumeId volume) {
         catalog.submit(new Command.ReleaseLease(volume, process(1), epoch(volume)));
@@ -196,12 +233,13 @@ public final class MemoryCluster extends FaultyClient {
 
     /** Schedules an hourly backup, as if at the given time. */
     public void schedule(String volume, String store, long atMillis) {
-        accept(
-                new Command.SetJob(
-                        List.of(volume),
-                        new Recurrence(Period.parse("1h"), 0),
-                        new BackupTask(store, "", BackupTask.Keep.ALL),
-                        atMillis));
+        schedule("1h", new BackupTask(store, "", BackupTask.Keep.ALL), atMillis, volume);
+    }
+
+    public void schedule(String every, BackupTask task, long atMillis, String... volumes) {
+        Recurrence recurrence = new Recurrence(Period.parse(every), 0);
+        Command command = new Command.SetJob(List.of(volumes), recurrence, task, atMillis);
+        assertInstanceOf(Answer.Jobs.class, accept(command));
     }
 
     /** The only job. */
