@@ -1,8 +1,8 @@
 package io.ashlar.ops.replication;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
@@ -30,49 +30,14 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 /** Single cases between two simulated clusters. */
-class GroupWorkerTest {
-    private long millis = 1_800_000_000_000L;
-    private final ModelSite primary = new ModelSite(1, () -> millis);
-    private final ModelSite replica = new ModelSite(2, () -> millis);
-
-    GroupWorkerTest() {
-        primary.offer();
-    }
-
-    static void cycle(ModelSite site, ModelSite source) {
-        GroupWorker worker =
-                new GroupWorker(ModelSite.GROUP, site.runner, site, source.served(), site, 8);
-        for (int steps = 0; worker.step() != GroupWorker.Next.AFTER_PERIOD; steps++) {
-            assertTrue(steps < 50, "the cycle does not end");
-            for (ModelSite each : List.of(site, source)) {
-                each.takeSnapshots();
-                each.disks().forEach(disk -> disk.release(true));
-            }
-        }
-    }
-
-    static void write(ModelSite site, int value, int... blocks) {
-        for (int block : blocks) {
-            site.disks().getFirst().write(ModelSite.CLIENT, (long) block * Blocks.SIZE, value);
-        }
-    }
+class GroupWorkerTest extends OnTwoSites {
 
     private void replicate() {
         write(primary, 1, 0, 1, 2, 3, 4, 5);
         assertEquals("", replica.discover(primary.served()));
         cycle(replica, primary);
-    }
-
-    static void assertNames(String cause, String message) {
-        assertTrue(message.contains(cause), message);
-    }
-
-    static void assertRefused(String cause, Executable action) {
-        assertNames(
-                cause, String.valueOf(assertThrows(StorageException.class, action).getMessage()));
     }
 
     @Test
@@ -94,7 +59,7 @@ class GroupWorkerTest {
         List<List<Integer>> before = replica.content();
         write(primary, 2, 0);
         replica.setFull(true);
-        assertRefused("no room", () -> cycle(replica, primary));
+        assertFails("no room", () -> cycle(replica, primary));
         assertNames("no room", replica.group().status().failure());
         assertEquals(before, replica.content());
         replica.setFull(false);
@@ -121,11 +86,11 @@ class GroupWorkerTest {
     void aFailbackSendsExactlyTheUnion() {
         replicate();
         write(primary, 2, 0, 1);
-        replica.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.FORCE_PROMOTE));
+        replica.changeRole(RoleChange.FORCE_PROMOTE);
         write(replica, 3, 1, 2);
         cycle(replica, primary);
         assertTrue(primary.group().isSplit() && replica.group().isSplit());
-        primary.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.REJOIN));
+        primary.changeRole(RoleChange.REJOIN);
         cycle(primary, replica);
         assertEquals(replica.content(), primary.content());
         assertEquals(3 * Blocks.SIZE, primary.group().status().lastBytes());
@@ -155,11 +120,10 @@ class GroupWorkerTest {
                                     action,
                                     point)));
         }
-        assertRefused(
-                "does not offer", () -> replica.served().reader(ModelSite.GROUP, id, point, 0));
+        assertFails("does not offer", () -> replica.served().reader(ModelSite.GROUP, id, point, 0));
         primary.accept(new Command.DeleteReplication(ModelSite.GROUP, false));
         primary.accept(new Command.DeleteVolume("data", true, true));
-        assertRefused("no replication group", () -> cycle(replica, primary));
+        assertFails("no replication group", () -> cycle(replica, primary));
         assertEquals(points, replica.snapshots());
     }
 
@@ -168,7 +132,7 @@ class GroupWorkerTest {
         RemoteCluster third = new ServedCluster(primary, primary, "third");
         UUID id = primary.group().id();
         assertEquals(Map.of(), third.groups().groups());
-        assertRefused(
+        assertFails(
                 "no replication group",
                 () ->
                         third.call(
@@ -180,7 +144,7 @@ class GroupWorkerTest {
                                         0,
                                         PeerCall.Action.REQUEST_POINT,
                                         0)));
-        assertRefused("no replication group", () -> third.reader(ModelSite.GROUP, id, 3, 0));
+        assertFails("no replication group", () -> third.reader(ModelSite.GROUP, id, 3, 0));
     }
 
     @Test
@@ -194,7 +158,7 @@ class GroupWorkerTest {
                             .clones());
         }
         replica.createVolume("log-b");
-        assertRefused(
+        assertFails(
                 "log-b",
                 () -> ReplicaDrill.run(replica, ModelSite.GROUP, Optional.empty(), "-b", request));
         assertEquals(Optional.empty(), replica.findVolume("data-b"));
@@ -224,7 +188,7 @@ class GroupWorkerTest {
         replicate();
         replica.disks().getFirst().cutPower();
         write(primary, 2, 0);
-        assertRefused("has changed meanwhile", () -> cycle(replica, primary));
+        assertFails("has changed meanwhile", () -> cycle(replica, primary));
         cycle(replica, primary);
         assertFalse(replica.volume("data").extents().getFirst().lossUntold());
     }
@@ -280,15 +244,11 @@ class GroupWorkerTest {
                 copy.advance(copy.plan(Optional.empty()).orElseThrow(), disk.published(), 8);
 
         assertEquals(new PointTransfer.Cursor(0, size / 4, size / 4, size), progress.cursor());
-        assertRefused("no answer", () -> copy.advance(progress, disk.published(), 8));
-    }
-
-    private static void change(ModelSite site, RoleChange change) {
-        site.accept(new Command.ChangeRole(ModelSite.GROUP, change));
+        assertFails("no answer", () -> copy.advance(progress, disk.published(), 8));
     }
 
     private void demote() {
-        change(primary, RoleChange.DEMOTE);
+        primary.changeRole(RoleChange.DEMOTE);
         cycle(replica, primary);
     }
 
@@ -310,7 +270,7 @@ class GroupWorkerTest {
     void aHandoverEndsAlthoughBothSidesLosePower() {
         replicate();
         demote();
-        change(replica, RoleChange.PROMOTE);
+        replica.changeRole(RoleChange.PROMOTE);
         call(
                 replica,
                 primary,
@@ -322,7 +282,7 @@ class GroupWorkerTest {
             disk.cutPower();
             site.writer(disk.row().id(), disk.published()).flush();
         }
-        assertRefused("neither cluster", () -> cycle(primary, replica));
+        assertFails("neither cluster", () -> cycle(primary, replica));
         assertEquals(ReplicationState.Content.MIXED, primary.state().content());
 
         cycle(replica, primary);
@@ -335,7 +295,7 @@ class GroupWorkerTest {
     void aLateCallOfAFormerPrimaryIsNoSplitBrain() {
         replicate();
         demote();
-        change(replica, RoleChange.PROMOTE);
+        replica.changeRole(RoleChange.PROMOTE);
         cycle(replica, primary);
 
         call(primary, replica, GroupRole.PRIMARY, PeerCall.Action.STATUS, 0);
@@ -351,7 +311,7 @@ class GroupWorkerTest {
         demote();
         List<SnapshotRow> points = replica.snapshots();
 
-        change(replica, RoleChange.PROMOTE);
+        replica.changeRole(RoleChange.PROMOTE);
         cycle(replica, primary);
 
         assertEquals(GroupRole.PRIMARY, replica.state().role());
@@ -376,7 +336,7 @@ class GroupWorkerTest {
                 List.of("data-a", "log-a"),
                 ReplicaDrill.run(replica, ModelSite.GROUP, Optional.of(older), "-a", new UUID(6, 1))
                         .clones());
-        assertRefused("only at its one primary", () -> replica.add("other"));
+        assertFails("only at its one primary", () -> replica.add("other"));
     }
 
     @Test
@@ -385,12 +345,12 @@ class GroupWorkerTest {
         primary.add("old");
         ModelSite.Disk old = primary.disks().getLast();
         old.write(ModelSite.CLIENT, 0, 7);
-        change(replica, RoleChange.FORCE_PROMOTE);
+        replica.changeRole(RoleChange.FORCE_PROMOTE);
         replica.add("new");
         replica.disks().getLast().write(ModelSite.CLIENT, 0, 8);
         cycle(replica, primary);
 
-        change(primary, RoleChange.REJOIN);
+        primary.changeRole(RoleChange.REJOIN);
         cycle(primary, replica);
 
         assertEquals(replica.content(), primary.content());

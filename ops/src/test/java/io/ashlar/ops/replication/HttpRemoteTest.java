@@ -1,13 +1,11 @@
 package io.ashlar.ops.replication;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,11 +66,6 @@ class HttpRemoteTest {
     void stop() {
         remote.close();
         server.stop(0);
-    }
-
-    private static void assertFails(String cause, Executable call) {
-        String message = String.valueOf(assertThrows(StorageException.class, call).getMessage());
-        assertTrue(message.contains(cause), message);
     }
 
     @ParameterizedTest

@@ -61,15 +61,12 @@ public final class ModelPair {
                             }
                         },
                         List.of());
-        GroupWorker worker = new GroupWorker(ModelSite.GROUP, site.runner, site, link, site, 8);
+        GroupWorker worker = site.worker(link, 8);
         try {
             for (int i = 0; i < 30; i++) {
                 millis += 1000;
                 worker.step();
-                for (ModelSite each : sites) {
-                    each.takeSnapshots();
-                    each.disks().forEach(disk -> disk.release(true));
-                }
+                sites.forEach(ModelSite::settle);
             }
         } catch (StorageException e) {
             assertEquals(e.getMessage(), site.group().status().failure());

@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,6 +40,7 @@ import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.ReplicationState;
+import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
@@ -152,12 +154,7 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
                 new Query.Heartbeat(
                         SERVER.server(),
                         1,
-                        new ServerReport(
-                                        "",
-                                        List.of(),
-                                        List.of(
-                                                new ServerReport.DeviceSpace(
-                                                        DEVICE, (1L << 40) - free, free)))
+                        spaceReport("", 1, (1L << 40) - free, free)
                                 .withAbilities(ServerReport.ABILITIES)
                                 .withLoad(
                                         ServerLoad.NONE.withDeviceChecks(
@@ -198,6 +195,21 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
                         names,
                         new ReplicationSettings(new Period(10), 2),
                         false));
+    }
+
+    void changeRole(RoleChange change) {
+        accept(new Command.ChangeRole(GROUP, change));
+    }
+
+    /** Returns a new worker of this site's runner. */
+    GroupWorker worker(RemoteCluster remote, int piecesPerStep) {
+        return new GroupWorker(GROUP, runner, this, remote, this, piecesPerStep);
+    }
+
+    /** Does the coordinators' work: takes the planned snapshots, and releases the volumes. */
+    void settle() {
+        takeSnapshots();
+        disks().forEach(disk -> disk.release(true));
     }
 
     RemoteCluster served() {

@@ -1,12 +1,11 @@
 package io.ashlar.ops.replication;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -23,18 +22,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** One of two simulated clusters loses data. */
-class ReplicaProtectionTest {
+class ReplicaProtectionTest extends OnTwoSites {
 
-    private long millis = 1_800_000_000_000L;
-    private final ModelSite primary = new ModelSite(1, () -> millis);
-    private final ModelSite replica = new ModelSite(2, () -> millis);
-    private final GroupWorker worker =
-            new GroupWorker(ModelSite.GROUP, replica.runner, replica, primary.served(), replica, 8);
+    private final GroupWorker worker = replica.worker(primary.served(), 8);
     private int value;
 
     @BeforeEach
     void replicate() {
-        primary.offer();
         IntStream.range(0, 6).forEach(this::write);
         assertEquals("", replica.discover(primary.served()));
         cycle();
@@ -82,8 +76,8 @@ class ReplicaProtectionTest {
     }
 
     private void move() {
-        primary.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.DEMOTE));
-        replica.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.PROMOTE));
+        primary.changeRole(RoleChange.DEMOTE);
+        replica.changeRole(RoleChange.PROMOTE);
         cycle();
     }
 
@@ -164,7 +158,7 @@ class ReplicaProtectionTest {
 
     @Test
     void aPlannedMoveFirstRepairsAReplicaThatHasTheFinalPoint() {
-        primary.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.DEMOTE));
+        primary.changeRole(RoleChange.DEMOTE);
         cycle();
         log(replica).corrupt(1);
         move();
@@ -180,9 +174,7 @@ class ReplicaProtectionTest {
         replicateFourPoints();
         assertEquals("damaged", state());
 
-        String refusal =
-                String.valueOf(assertThrows(StorageException.class, this::move).getMessage());
-        assertTrue(refusal.contains("the replica is damaged"), refusal);
+        assertFails("the replica is damaged", this::move);
         assertEquals(GroupRole.REPLICA, replica.state().role());
         assertEquals(GroupRole.DEMOTED, primary.state().role());
     }

@@ -1,6 +1,6 @@
 package io.ashlar.ops.replication;
 
-import static io.ashlar.ops.replication.GroupWorkerTest.write;
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,23 +28,17 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Transfers to a simulated replica whose device has room for only a few blocks. */
-class ReplicaSpaceTest {
-    private long millis = 1_800_000_000_000L;
-    private final ModelSite primary = new ModelSite(1, () -> millis);
-    private final ModelSite replica = new ModelSite(2, () -> millis);
+class ReplicaSpaceTest extends OnTwoSites {
     private int capacity = 8;
 
     ReplicaSpaceTest() {
-        primary.offer();
         write(primary, 1, 0, 1, 2, 3, 4, 5);
         replica.discover(primary.served());
     }
 
     /** Runs the replica's runner, and returns whether it reaches the goal. */
     private boolean reaches(BooleanSupplier goal) {
-        GroupWorker worker =
-                new GroupWorker(
-                        ModelSite.GROUP, replica.runner, replica, primary.served(), replica, 1);
+        GroupWorker worker = replica.worker(primary.served(), 1);
         for (int steps = 0; steps < 100 && !goal.getAsBoolean(); steps++) {
             millis += 1000;
             assertTrue(replica.reportSpace(capacity) <= capacity, "the device is overfull");
@@ -53,10 +47,7 @@ class ReplicaSpaceTest {
             } catch (StorageException e) {
                 assertNotEquals(ErrorCode.CORRUPT, e.code());
             }
-            for (ModelSite site : List.of(primary, replica)) {
-                site.takeSnapshots();
-                site.disks().forEach(disk -> disk.release(true));
-            }
+            List.of(primary, replica).forEach(ModelSite::settle);
         }
         return goal.getAsBoolean();
     }
@@ -89,7 +80,7 @@ class ReplicaSpaceTest {
         write(primary, 2, 0, 1);
         assertTrue(reaches(() -> replica.content().equals(primary.content())));
 
-        replica.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.FORCE_PROMOTE));
+        replica.changeRole(RoleChange.FORCE_PROMOTE);
 
         assertTrue(reaches(() -> replica.state().role() == GroupRole.PRIMARY));
         assertEquals(point, replica.content());
@@ -112,7 +103,7 @@ class ReplicaSpaceTest {
         List<ReplicationPoint> before = fillWithPoints();
         assertTrue(reaches(() -> replica.state().points().size() == 2));
         // The device has not reported the freed space yet.
-        GroupWorkerTest.assertRefused("no room", () -> GroupWorkerTest.cycle(replica, primary));
+        assertFails("no room", () -> cycle(replica, primary));
 
         assertTrue(catchesUp());
         assertEquals(before.subList(1, 3), replica.state().points().subList(0, 2));
@@ -135,7 +126,7 @@ class ReplicaSpaceTest {
 
         assertFalse(catchesUp());
         assertEquals(before, replica.state().points());
-        GroupWorkerTest.assertNames("--keep", replica.group().status().failure());
+        assertNames("--keep", replica.group().status().failure());
     }
 
     @Test

@@ -1,8 +1,6 @@
 package io.ashlar.ops.replication;
 
-import static io.ashlar.ops.replication.GroupWorkerTest.assertNames;
-import static io.ashlar.ops.replication.GroupWorkerTest.assertRefused;
-import static io.ashlar.ops.replication.GroupWorkerTest.cycle;
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -35,15 +33,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** What a simulated replica takes from its primary besides the data. */
-class SettingsCopyTest {
+class SettingsCopyTest extends OnTwoSites {
     private static final Period HOURLY = new Period(3600);
 
-    private long millis = 1_800_000_000_000L;
-    private final ModelSite primary = new ModelSite(1, () -> millis);
-    private final ModelSite replica = new ModelSite(2, () -> millis);
-
     SettingsCopyTest() {
-        primary.offer();
         replica.discover(primary.served());
     }
 
@@ -160,7 +153,7 @@ class SettingsCopyTest {
                 () -> new Schedules().due(replica.catalog.tables(), Map.of(), millis, 0);
         assertEquals(List.of(), due.get());
 
-        replica.accept(new Command.ChangeRole(ModelSite.GROUP, RoleChange.FORCE_PROMOTE));
+        replica.changeRole(RoleChange.FORCE_PROMOTE);
 
         assertInstanceOf(Command.FireSchedule.class, due.get().getFirst());
     }
@@ -196,14 +189,11 @@ class SettingsCopyTest {
 
     @Test
     void aVolumeIsAddedOnlyIfTheReplicaCanFollow() {
-        assertRefused("upgrade both clusters", () -> primary.add("index"));
+        assertFails("upgrade both clusters", () -> primary.add("index"));
         assertFollows();
         primary.add("index");
         primary.disks().getLast().write(ModelSite.CLIENT, 0, 7);
-        GroupWorker worker =
-                new GroupWorker(
-                        ModelSite.GROUP, replica.runner, replica, primary.served(), replica, 1);
-        worker.step();
+        replica.worker(primary.served(), 1).step();
 
         assertNames("'index' was added after the newest point", warnings().getFirst());
     }
