@@ -1,24 +1,18 @@
 package io.ashlar.ops.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.ops.action.server.MirrorMoves;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
@@ -59,16 +53,11 @@ class BalanceCliTest extends CommandRunner {
                 1, new ServerReport("", List.of(), spaces).withAbilities(ServerReport.ABILITIES));
     }
 
-    private void assertFails(String command, String reason) {
-        assertNotEquals(0, run(command), this::printed);
-        assertContains(err, reason);
-    }
-
     @Test
     void startsAMoveAndShowsIt() {
-        assertFails("mirror move db --from s1:/b --to s1:/a", "has no mirror on s1:/b");
-        assertFails("mirror move db --from s1 --to s2", "no server 's2'");
-        assertFails("mirror move db --from s1 --to s1:/b --extent 1", "has extents 0 to 0");
+        fails("has no mirror on s1:/b", "mirror move db --from s1:/b --to s1:/a");
+        fails("no server 's2'", "mirror move db --from s1 --to s2");
+        fails("has extents 0 to 0", "mirror move db --from s1 --to s1:/b --extent 1");
         succeeds("mirror move db --from s1 --to s1:/b", "moving 1 mirror of db");
         succeeds("mirror move db --from s1 --to s1:/b -o json", "finished");
         succeeds(
@@ -82,8 +71,8 @@ class BalanceCliTest extends CommandRunner {
 
     @Test
     void waitingFailsIfTheMirrorWasRebuiltElsewhere() {
-        MetadataRequests requests = MetadataRequests.over(catalog);
-        LocationRow rebuilt = List.copyOf(requests.volume("db").locations().values()).getFirst();
+
+        LocationRow rebuilt = List.copyOf(catalog.volume("db").locations().values()).getFirst();
         List<LocationRow> lost =
                 List.of(
                         new LocationRow(
@@ -91,24 +80,19 @@ class BalanceCliTest extends CommandRunner {
                                 rebuilt.extent(),
                                 rebuilt.server(),
                                 rebuilt.device()));
-        MirrorMoves moves = new MirrorMoves(requests);
+        MirrorMoves moves = new MirrorMoves(catalog);
         moves.awaitMoved(
                 "db", new MirrorMoves.Started(lost, List.of(rebuilt.device())), Wait.unlimited());
 
         MirrorMoves.Started toB =
                 new MirrorMoves.Started(lost, List.of(new DeviceId(new UUID(4, 1))));
-        assertEquals(
-                ErrorCode.CONFLICT,
-                assertThrows(
-                                StorageException.class,
-                                () -> moves.awaitMoved("db", toB, Wait.unlimited()))
-                        .code());
+        assertFails(ErrorCode.CONFLICT, () -> moves.awaitMoved("db", toB, Wait.unlimited()));
     }
 
     @Test
     void drainsADeviceButNotTheLastOne() {
         succeeds("device drain s1 /b --wait", "drained /b");
-        assertFails("device drain s1 /a", "cannot be drained");
+        fails("cannot be drained", "device drain s1 /a");
         succeeds("device undrain s1 /b");
         succeeds("device drain s1 /a", "draining /a");
         succeeds("balance --dry-run", "planned:", "s1:/b  drain");
@@ -117,13 +101,7 @@ class BalanceCliTest extends CommandRunner {
 
     private void reportUnreadable(VolumeId volume) {
         UnreadableRange range = new UnreadableRange(volume, 8192, 4096, false);
-        ServerReport report =
-                MetadataRequests.over(catalog)
-                        .ask(new Query.ListServers(true), Answer.Servers.class)
-                        .reports()
-                        .values()
-                        .iterator()
-                        .next();
+        ServerReport report = catalog.servers().reports().values().iterator().next();
         catalog.heartbeat(1, report.withLoad(ServerLoad.NONE.withUnreadable(List.of(range))));
     }
 
@@ -131,11 +109,11 @@ class BalanceCliTest extends CommandRunner {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void waitingFailsIfABlockIsUnreadable() {
         String reason = "no reachable mirror can read a block in the 4KiB at offset 8192";
-        reportUnreadable(MetadataRequests.over(catalog).volume("db").volume().id());
+        reportUnreadable(catalog.volume("db").volume().id());
 
-        assertFails("mirror move db --from s1:/a --to s1:/b --wait", reason);
-        assertFails("device drain s1 /a --wait", reason);
-        assertFails("server maintenance exit s1", reason);
+        fails(reason, "mirror move db --from s1:/a --to s1:/b --wait");
+        fails(reason, "device drain s1 /a --wait");
+        fails(reason, "server maintenance exit s1");
         run("status");
         assertTrue(out.contains(reason), out);
         run("explain db");

@@ -11,16 +11,10 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command.AcquireLease;
-import io.ashlar.metadata.api.Command.ChangeMembers;
 import io.ashlar.metadata.api.Command.ExpireServer;
-import io.ashlar.metadata.api.Command.RemoveMember;
 import io.ashlar.metadata.api.Command.ReportDevice;
 import io.ashlar.metadata.api.Command.ReturnServer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -56,16 +50,11 @@ class CliTest extends CommandRunner {
                         };
     }
 
-    private JsonNode json(String... args) throws Exception {
-        assertEquals(0, run(args), () -> err);
-        return new ObjectMapper().readTree(out);
-    }
-
     @Test
     void createsAVolumeAndShowsItsTablesAsJson() throws Exception {
-        run("volume", "create", "demo", "--size", "2GiB", "--mirrors", "3");
+        run("volume create demo --size 2GiB --mirrors 3");
 
-        JsonNode shown = json("volume", "show", "demo", "-o", "json");
+        JsonNode shown = json("volume show demo -o json");
 
         assertEquals("demo", shown.get("name").asText());
         assertEquals(2 * GIB, shown.get("size").asLong());
@@ -84,9 +73,9 @@ class CliTest extends CommandRunner {
 
     @Test
     void showsTheThreeTablesAsText() {
-        run("volume", "create", "demo", "--size", "20GiB", "--mirrors", "2");
+        run("volume create demo --size 20GiB --mirrors 2");
 
-        assertEquals(0, run("volume", "show", "demo"), () -> err);
+        succeeds("volume show demo");
 
         List<String> lines = out.lines().toList();
         assertTrue(
@@ -99,19 +88,18 @@ class CliTest extends CommandRunner {
 
     @Test
     void listsAndDeletesVolumes() throws Exception {
-        run("volume", "create", "b", "--size", "1G");
-        run("volume", "create", "a", "--size", "1G");
+        run("volume create b --size 1G");
+        run("volume create a --size 1G");
 
-        assertEquals(
-                List.of("a", "b"), json("volume", "list", "-o", "json").findValuesAsText("name"));
-        assertEquals(0, run("volume", "delete", "a"), () -> err);
+        assertEquals(List.of("a", "b"), json("volume list -o json").findValuesAsText("name"));
+        succeeds("volume delete a");
         assertEquals("deleted a\n", out);
-        assertEquals(List.of("b"), json("volume", "list", "-o", "json").findValuesAsText("name"));
+        assertEquals(List.of("b"), json("volume list -o json").findValuesAsText("name"));
     }
 
     @Test
     void listsServersWithTheirDevices() throws Exception {
-        JsonNode servers = json("-o", "json", "server", "list").get("servers");
+        JsonNode servers = json("-o json server list").get("servers");
 
         assertEquals(3, servers.size());
         assertEquals("alive", servers.get(0).get("state").asText());
@@ -120,7 +108,7 @@ class CliTest extends CommandRunner {
 
     @Test
     void showsTheStatusOfTheCluster() throws Exception {
-        JsonNode status = json("status", "-o", "json");
+        JsonNode status = json("status -o json");
 
         assertEquals(3, status.get("serversAlive").asInt());
         assertEquals("catalog", status.get("leader").asText());
@@ -135,9 +123,8 @@ class CliTest extends CommandRunner {
         }
         String versions = "0.1.0 on server server-3; 0.2.0 on servers server-1, server-2";
 
-        assertEquals(0, run("status"), () -> err);
-        assertTrue(out.contains("\nversion   upgrade unfinished: " + versions), out);
-        JsonNode status = json("status", "-o", "json");
+        succeeds("status", "\nversion   upgrade unfinished: " + versions);
+        JsonNode status = json("status -o json");
         assertTrue(status.get("upgradeUnfinished").asBoolean());
         assertEquals(
                 "{\"version\":\"0.1.0\",\"metadataPeers\":[],\"servers\":[\"server-3\"]}",
@@ -145,7 +132,7 @@ class CliTest extends CommandRunner {
         // Scripts wait for an empty list between the steps of an upgrade.
         assertEquals(0, status.get("problems").size());
 
-        assertEquals(1, run("doctor", "-o", "json"));
+        ashlar(1, "doctor -o json");
         JsonNode doctor = new ObjectMapper().readTree(out);
         assertEquals(status.get("versions"), doctor.get("versions"));
         assertTrue(doctor.get("problems").toString().contains(versions), out);
@@ -153,94 +140,82 @@ class CliTest extends CommandRunner {
 
     @Test
     void takesOneServerOfAVolumeThroughMaintenance() throws Exception {
-        run("volume", "create", "demo", "--size", "1GiB", "--mirrors", "3");
+        run("volume create demo --size 1GiB --mirrors 3");
 
-        assertEquals(
-                0, run("server", "maintenance", "enter", "server-2", "--for", "30min"), () -> err);
+        succeeds("server maintenance enter server-2 --for 30min");
         assertEquals(
                 "server-2 is in maintenance mode until 1970-01-01T00:30:01Z and can be stopped",
                 out.strip());
-        assertEquals(1, run("server", "maintenance", "enter", "server-3"));
-        assertTrue(err.contains("volume 'demo' would keep 1 of 3 copies"), err);
-        assertEquals("maintenance", json("status", "-o", "json").at("/problems/0/kind").asText());
+        fails("volume 'demo' would keep 1 of 3 copies", "server maintenance enter server-3");
+        assertEquals("maintenance", json("status -o json").at("/problems/0/kind").asText());
         assertEquals(
                 "1970-01-01T00:30:01Z",
-                json("server", "list", "-o", "json").at("/servers/1/maintenance/until").asText());
+                json("server list -o json").at("/servers/1/maintenance/until").asText());
 
-        catalog.submit(new ExpireServer(new ServerId("server-2"), 2));
-        run("server", "list");
+        catalog.expire(2);
+        run("server list");
         assertTrue(out.contains("expired maintenance"), out);
-        run("explain", "demo");
+        run("explain demo");
         assertTrue(out.contains("not rebuilt elsewhere"), out);
 
         catalog.submit(new ReturnServer(new ServerId("server-2"), 2));
-        assertTrue(
-                json("server", "maintenance", "exit", "server-2", "-o", "json")
-                        .get("inSync")
-                        .asBoolean());
-        assertEquals(0, run("server", "maintenance", "enter", "server-3"), () -> err);
-        assertEquals(0, run("server", "maintenance", "enter", "server-1", "--force"), () -> err);
+        assertTrue(json("server maintenance exit server-2 -o json").get("inSync").asBoolean());
+        succeeds("server maintenance enter server-3");
+        succeeds("server maintenance enter server-1 --force");
     }
 
     @Test
     void reportsWhyADrainCannotFinish() throws Exception {
-        run("volume", "create", "demo", "--size", "1GiB", "--mirrors", "3");
+        run("volume create demo --size 1GiB --mirrors 3");
 
-        assertEquals(0, run("server", "drain", "server-2"), () -> err);
+        succeeds("server drain server-2");
         assertTrue(out.startsWith("draining server-2\nwarning: "), out);
         assertTrue(out.contains("add a server"), out);
-        assertEquals(0, run("server", "list"), () -> err);
-        assertTrue(out.contains("add a server"), out);
+        succeeds("server list", "add a server");
         assertEquals(
-                "drain-stuck",
-                json("status", "-o", "json").get("problems").get(0).get("kind").asText());
+                "drain-stuck", json("status -o json").get("problems").get(0).get("kind").asText());
     }
 
     @Test
     void showsDegradedVolumes() throws Exception {
-        run("volume", "create", "demo", "--size", "1GiB", "--mirrors", "3");
-        catalog.submit(new ExpireServer(new ServerId("server-3"), 3));
+        run("volume create demo --size 1GiB --mirrors 3");
+        catalog.expire(3);
 
-        JsonNode volume = json("volume", "list", "-o", "json").get("volumes").get(0);
+        JsonNode volume = json("volume list -o json").get("volumes").get(0);
         assertEquals("degraded", volume.get("health").asText());
         assertEquals(3, volume.get("mirrorsInSync").asInt());
         assertEquals(2, volume.get("mirrorsReachable").asInt());
-        assertEquals(0, run("volume", "list"), () -> err);
-        assertTrue(out.contains("degraded 2/3"), out);
-        assertEquals(0, run("status"), () -> err);
-        assertTrue(out.contains("warning: volume 'demo' has 2 of 3 mirrors"), out);
+        succeeds("volume list", "degraded 2/3");
+        succeeds("status", "warning: volume 'demo' has 2 of 3 mirrors");
     }
 
     @Test
     void removesLostServersAndDevices() throws Exception {
-        assertEquals(1, run("server", "remove", "server-3"));
-        assertTrue(err.contains("alive"), err);
-        catalog.submit(new ExpireServer(new ServerId("server-3"), 3));
-        assertEquals(0, run("server", "remove", "server-3"), () -> err);
+        fails("alive", "server remove server-3");
+        catalog.expire(3);
+        succeeds("server remove server-3");
         assertEquals("removed server-3\n", out);
 
         DeviceId device = new DeviceId(new UUID(4, 1));
         catalog.submit(new ReportDevice(new ServerId("server-1"), device, true));
-        assertEquals(0, run("device", "remove", "server-1", "/disk1"), () -> err);
-        JsonNode servers = json("server", "list", "-o", "json").get("servers");
+        succeeds("device remove server-1 /disk1");
+        JsonNode servers = json("server list -o json").get("servers");
         assertEquals(2, servers.size());
         assertEquals(0, servers.get(0).get("devices").size());
-        assertEquals(1, run("device", "remove", "server-1", "/disk1"));
-        assertTrue(err.contains("/disk1"), err);
+        fails("/disk1", "device remove server-1 /disk1");
     }
 
     @Test
     void settingsWithoutOptionsShowsTheCurrentValues() {
-        assertEquals(0, run("settings", "--repair-after", "77"), () -> err);
-        assertEquals(0, run("settings"), () -> err);
-        assertTrue(out.contains("after 77 s"), out);
+        succeeds("settings --repair-after 77");
+        succeeds("settings", "after 77 s");
     }
 
     @Test
     void takesTheGroupFromTheOptionBeforeTheEnvironment() {
         String group = Objects.requireNonNull(environment.get(Session.GROUP_VARIABLE));
-        run("--metadata", "127.0.0.1:1,127.0.0.2:2", "volume", "list");
-        run("volume", "list");
+        run("--metadata 127.0.0.1:1,127.0.0.2:2 volume list");
+        run("volume list");
 
         assertEquals(
                 List.of(
@@ -252,7 +227,7 @@ class CliTest extends CommandRunner {
     @Test
     void saysHowToNameTheGroupWhenNoneIsNamed() {
         environment.clear();
-        assertEquals(1, run("volume", "list"));
+        ashlar(1, "volume list");
         assertEquals(
                 "ashlar: no metadata group is named: add --metadata HOST:PORT,... or set"
                         + " ASHLAR_METADATA\n",
@@ -261,9 +236,9 @@ class CliTest extends CommandRunner {
 
     @Test
     void refusesADuplicateNameInOneLine() {
-        run("volume", "create", "demo", "--size", "1GiB");
+        run("volume create demo --size 1GiB");
 
-        assertEquals(1, run("volume", "create", "demo", "--size", "1GiB"));
+        ashlar(1, "volume create demo --size 1GiB");
 
         assertEquals(1, err.lines().count(), err);
         assertTrue(err.startsWith("ashlar: ") && err.contains("demo"), err);
@@ -272,7 +247,7 @@ class CliTest extends CommandRunner {
 
     @Test
     void givesErrorsAsJsonWhereJsonIsAskedFor() throws Exception {
-        assertEquals(1, run("volume", "show", "none", "-o", "json"));
+        ashlar(1, "volume show none -o json");
 
         JsonNode error = new ObjectMapper().readTree(err).get("error");
         assertEquals("NOT_FOUND", error.get("code").asText());
@@ -301,28 +276,27 @@ class CliTest extends CommandRunner {
 
     @Test
     void namesTheWrongOptionInOneLine() {
-        assertEquals(2, run("volume", "create", "demo", "--size", "two"));
+        ashlar(2, "volume create demo --size two");
         assertEquals(1, err.lines().count(), err);
         assertTrue(err.contains("--size") && err.contains("'two' is not a size"), err);
         assertFalse(err.contains("io.ashlar"), err);
 
-        assertEquals(2, run("--metadata", "nowhere", "status"));
-        assertTrue(err.contains("'nowhere' is not host:port"), err);
+        fails(2, "'nowhere' is not host:port", "--metadata nowhere status");
 
-        assertEquals(2, run("volume"));
-        assertEquals(2, run("volume", "create", "demo"));
-        assertEquals(2, run("volumes"));
+        ashlar(2, "volume");
+        ashlar(2, "volume create demo");
+        ashlar(2, "volumes");
         assertEquals(2, run());
     }
 
     @Test
     void aWrongGroupInTheEnvironmentIsNamedInOneLine() {
         String group = Objects.requireNonNull(environment.put(Session.GROUP_VARIABLE, "m1"));
-        assertEquals(1, run("status"));
+        ashlar(1, "status");
         assertTrue(err.contains(Session.GROUP_VARIABLE) && err.contains("'m1' is not"), err);
         assertEquals(1, err.lines().count(), err);
-        assertEquals(0, run("--metadata", group, "status"), () -> err);
-        assertEquals(0, run("completion", "bash"), () -> err);
+        succeeds("--metadata " + group + " status");
+        succeeds("completion bash");
     }
 
     @Test
@@ -341,44 +315,32 @@ class CliTest extends CommandRunner {
 
     @Test
     void overridesOnlyWithTheLossAccepted() throws Exception {
-        run("volume", "create", "demo", "--size", "1GiB", "--mirrors", "2");
-        VolumeView made = ((Answer.Volume) catalog.ask(new Query.ShowVolume("demo"))).view();
+        run("volume create demo --size 1GiB --mirrors 2");
+        VolumeView made = catalog.volume("demo");
         ExtentRow row = made.extents().getFirst();
         ServerRow one = serverOf(made, row.mirrors().get(0));
         ServerRow other = serverOf(made, row.mirrors().get(1));
-        catalog.submit(
-                new AcquireLease(row.volume(), new Holder(other.id(), other.nonce()), false));
-        catalog.submit(
-                new ChangeMembers(List.of(new RemoveMember(row.id(), 1, 1, row.mirrors().get(1)))));
-        List<String> override =
-                List.of(
-                        ("volume override demo --reason burnt --operator ann --mirror "
-                                        + row.mirrors().get(1))
-                                .split(" "));
+        catalog.markOutOfSync(made, row.mirrors().get(1), (int) other.nonce());
+        String override =
+                "volume override demo --reason burnt --operator ann --mirror "
+                        + row.mirrors().get(1);
 
-        assertEquals(1, run(override.toArray(String[]::new)), () -> err);
+        ashlar(1, override);
         assertTrue(out.contains("Nothing was changed"), out);
         String lost = "mirror " + row.mirrors().get(0) + " on " + one.id();
         assertTrue(out.contains("Only " + lost), out);
 
-        List<String> accepted = new ArrayList<>(override);
-        accepted.add("--accept-loss");
-        assertEquals(1, run(accepted.toArray(String[]::new)));
-        assertTrue(err.contains("needs no override"), err);
+        String accepted = override + " --accept-loss";
+        fails("needs no override", accepted);
 
         catalog.submit(new ExpireServer(one.id(), one.nonce()));
-        assertEquals(0, run(accepted.toArray(String[]::new)), () -> err);
-        assertTrue(out.contains("abandoned: " + lost), out);
+        succeeds(accepted, "abandoned: " + lost);
         JsonNode kept =
-                json("volume", "show", "demo", "-o", "json")
-                        .get("extents")
-                        .get(0)
-                        .get("overrides")
-                        .get(0);
+                json("volume show demo -o json").get("extents").get(0).get("overrides").get(0);
         assertEquals("burnt", kept.get("reason").asText());
         assertEquals("ann", kept.get("operator").asText());
         assertTrue(kept.get("waits").asBoolean());
-        run("volume", "show", "demo");
+        run("volume show demo");
         assertTrue(out.contains("overrides by operators"), out);
     }
 
@@ -389,17 +351,15 @@ class CliTest extends CommandRunner {
 
     @Test
     void filtersEventsByVolumeOrServer() throws Exception {
-        assertEquals(0, run("volume", "create", "db", "--size", "1GiB"));
-        catalog.submit(new ExpireServer(new ServerId("server-2"), 2));
-        assertEquals(0, run("events", "--server", "server-2", "--json"));
-        JsonNode events = new ObjectMapper().readTree(out).get("events");
+        succeeds("volume create db --size 1GiB");
+        catalog.expire(2);
+        JsonNode events = json("events --server server-2 --json").get("events");
         assertEquals(List.of("server-joined", "server-gone"), events.findValuesAsText("kind"), out);
         assertEquals("1970-01-01T00:00:01Z", events.get(1).get("at").asText());
-        assertEquals(0, run("events", "--volume", "db"));
+        succeeds("events --volume db");
         assertTrue(out.endsWith("  volume db was created, 1GiB\n"), out);
-        assertEquals(0, run("events", "--last", "1"));
+        succeeds("events --last 1");
         assertTrue(out.endsWith("  server-2 is down\n"), out);
-        assertEquals(0, run("explain"));
-        assertTrue(out.contains("since  "), out);
+        succeeds("explain", "since  ");
     }
 }

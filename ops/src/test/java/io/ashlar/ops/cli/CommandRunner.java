@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /**
@@ -30,6 +31,8 @@ public class CommandRunner {
 
     /** Reserves a port that refuses connections, for the commands' probes of the metadata peers. */
     private static final Socket PEER = reservePort();
+
+    private static final Pattern ADVICE = Pattern.compile("'ashlar ([^']+)'");
 
     final Map<String, String> environment = new HashMap<>();
     Session.Connector connector =
@@ -142,13 +145,22 @@ public class CommandRunner {
 
     /** Requires the exit code 1, and the reason on the standard error. */
     final void fails(String reason, String line) {
-        ashlar(1, line);
+        fails(1, reason, line);
+    }
+
+    final void fails(int code, String reason, String line) {
+        ashlar(code, line);
         assertContains(err, reason);
     }
 
     /** Parses the output of a line that asks for JSON. */
     JsonNode json(String line) throws IOException {
         return new ObjectMapper().readTree(succeeds(line));
+    }
+
+    /** Returns the command lines that a message advises, without the word "ashlar". */
+    static List<String> advisedCommands(String message) {
+        return ADVICE.matcher(message).results().map(found -> found.group(1)).toList();
     }
 
     static void assertContains(String text, String... parts) {

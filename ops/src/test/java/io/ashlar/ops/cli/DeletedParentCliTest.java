@@ -2,8 +2,8 @@ package io.ashlar.ops.cli;
 
 import static io.ashlar.ops.testing.MemoryCluster.device;
 import static io.ashlar.ops.testing.MemoryCluster.deviceId;
+import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.api.Answer;
@@ -37,18 +37,12 @@ class DeletedParentCliTest extends CommandRunner {
 
     private void register(int n) {
         catalog.register(n, "s" + n, "zone", device(n, "/disk", 1L << 40));
-        ServerReport report =
-                new ServerReport(
-                        "",
-                        List.of(),
-                        List.of(new ServerReport.DeviceSpace(deviceId(n), 0, 1L << 40)));
+        ServerReport report = spaceReport("", n, 0, 1L << 40);
         catalog.heartbeat(n, report.withAbilities(ServerReport.ABILITIES));
     }
 
     private VolumeView reread(VolumeView view) {
-        return assertInstanceOf(
-                        Answer.Volume.class, catalog.ask(new Query.ReadVolume(view.volume().id())))
-                .view();
+        return catalog.ask(new Query.ReadVolume(view.volume().id()), Answer.Volume.class).view();
     }
 
     /** Creates the volume "base" and two clones of it, and deletes it. */

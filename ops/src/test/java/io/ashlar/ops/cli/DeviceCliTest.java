@@ -125,9 +125,7 @@ class DeviceCliTest extends CommandRunner {
     private void refused(String[] words, String... parts) {
         assertEquals(1, run(words), () -> out);
         assertEquals(1, err.lines().count(), err);
-        for (String part : parts) {
-            assertTrue(err.contains(part), () -> "'" + part + "' is not in: " + err);
-        }
+        assertContains(err, parts);
     }
 
     private static String[] words(String... words) {

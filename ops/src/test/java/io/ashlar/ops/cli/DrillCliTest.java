@@ -2,7 +2,6 @@ package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -50,13 +49,11 @@ class DrillCliTest extends CommandRunner {
     }
 
     private void assertPrints(String line, String part) {
-        String output = run(line, true);
-        assertTrue(output.contains(part), output);
+        assertContains(run(line, true), part);
     }
 
     private void assertFails(String line, String part) {
-        String output = run(line, false);
-        assertTrue(output.contains(part), output);
+        assertContains(run(line, false), part);
     }
 
     private void backUp() {

@@ -1,10 +1,9 @@
 package io.ashlar.ops.cli;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.cli.config.OptionsFile;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -14,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests the daemons' configuration files. */
@@ -51,19 +52,10 @@ class OptionsFileTest {
         assertTrue(out.toString().contains("'m2@b' is not id@host:port"), out.toString());
     }
 
-    @Test
-    void directWritesAreOnOrOff() throws IOException {
-        String server = "name = s1\ndir = /data\ndirect-writes = ";
-        assertEquals(
-                0,
-                run("config", "check", file("server.conf", server + "off").toString()),
-                out::toString);
-        assertEquals(1, run("config", "check", file("server.conf", server + "maybe").toString()));
-    }
-
-    @Test
-    void inlineIoIsOnOrOff() throws IOException {
-        String server = "name = s1\ndir = /data\ninline-io = ";
+    @ParameterizedTest
+    @ValueSource(strings = {"direct-writes", "inline-io"})
+    void aSwitchIsOnOrOff(String option) throws IOException {
+        String server = "name = s1\ndir = /data\n" + option + " = ";
         assertEquals(
                 0,
                 run("config", "check", file("server.conf", server + "off").toString()),
@@ -211,9 +203,6 @@ class OptionsFileTest {
     void refusesALineOfAnotherForm() throws IOException {
         Path file = file("x", "name = a\nzone b\n");
 
-        StorageException refused =
-                assertThrows(StorageException.class, () -> OptionsFile.read(file));
-
-        assertTrue(String.valueOf(refused.getMessage()).contains("line 2 is not 'NAME = VALUE'"));
+        assertFails("line 2 is not 'NAME = VALUE'", () -> OptionsFile.read(file));
     }
 }

@@ -73,6 +73,12 @@ class ResumeCliTest extends OnFakeSite {
         assertEquals(before, site.rows());
     }
 
+    private void assertNoOverrides() {
+        for (ExtentRow extent : site.catalog.tables().extents().rows()) {
+            assertEquals(List.of(), extent.overrides());
+        }
+    }
+
     /** Each extent has one override, and continues with the two servers that have returned. */
     private void assertResumed() {
         for (ExtentRow extent : site.catalog.tables().extents().rows()) {
@@ -228,11 +234,7 @@ class ResumeCliTest extends OnFakeSite {
                         }),
                 "'server-3' is alive",
                 "nothing was changed");
-        site.catalog
-                .tables()
-                .extents()
-                .rows()
-                .forEach(extent -> assertEquals(List.of(), extent.overrides()));
+        assertNoOverrides();
     }
 
     @Test
@@ -247,11 +249,7 @@ class ResumeCliTest extends OnFakeSite {
                         }),
                 "also lost its mirror on server 'server-2'",
                 "run 'ashlar resume' again");
-        site.catalog
-                .tables()
-                .extents()
-                .rows()
-                .forEach(extent -> assertEquals(List.of(), extent.overrides()));
+        assertNoOverrides();
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
@@ -49,11 +48,6 @@ class ScheduledBackupCliTest extends CommandRunner {
         catalog.submit(new Command.EndJob(job, epoch + 1, failure.isEmpty(), failure));
     }
 
-    private void assertFails(String line, String part) {
-        assertNotEquals(0, run(line), out);
-        assertTrue(err.contains(part), err);
-    }
-
     @Test
     void schedulesChangesAndRemoves() {
         succeeds(
@@ -74,8 +68,8 @@ class ScheduledBackupCliTest extends CommandRunner {
                         Path.of("k").toAbsolutePath().toString(),
                         new BackupTask.Keep(0, 0, 7, 0, 2)),
                 catalog.job().task());
-        assertFails("backup unschedule data", "no backup schedule has exactly data");
-        assertFails("backup unschedule data log --store /c", "no backup schedule for /c");
+        fails("no backup schedule has exactly data", "backup unschedule data");
+        fails("no backup schedule for /c", "backup unschedule data log --store /c");
         succeeds("backup unschedule data log --store /b", "unscheduled data,log");
         succeeds(
                 "events",
@@ -88,10 +82,10 @@ class ScheduledBackupCliTest extends CommandRunner {
     @Test
     void runEndsWithTheResultOfTheRun() {
         succeeds("backup schedule data --every 1h --store /b");
-        assertFails("backup run data", "no runner is alive");
+        fails("no runner is alive", "backup run data");
         catalog.submit(new Command.RegisterRunner(1, "r1"));
         failure = "the store is full";
-        assertFails("backup run data", "failed, and will be retried: the store is full");
+        fails("failed, and will be retried: the store is full", "backup run data");
         succeeds("backup schedules", "retrying; last error: the store is full", "runners: r1");
         run("explain");
         assertTrue(out.contains("the scheduled backups of data fail or are overdue"), out);
@@ -121,7 +115,7 @@ class ScheduledBackupCliTest extends CommandRunner {
                 "data --store /b --keep-daily -1 | keep"
             })
     void refusesWhatCannotWork(String words, String message) {
-        assertFails("backup schedule --every 1h " + words, message);
+        fails(message, "backup schedule --every 1h " + words);
         assertFalse(err.contains("secret"), err);
         assertEquals(List.of(), ((Answer.Jobs) catalog.ask(new Query.ListJobs(List.of()))).jobs());
     }
@@ -130,12 +124,12 @@ class ScheduledBackupCliTest extends CommandRunner {
     void anEarlierGroupShowsVolumesAndRefusesSchedules() {
         refuseJobs(ErrorCode.WRONG_VERSION);
         succeeds("volume show data", "data");
-        assertFails("backup schedule data --every 1h --store /b", "need an upgraded cluster");
+        fails("need an upgraded cluster", "backup schedule data --every 1h --store /b");
     }
 
     @Test
     void volumeShowFailsRatherThanOmitBackupsThatItCouldNotRead() {
         refuseJobs(ErrorCode.IO);
-        assertFails("volume show data", "query refused");
+        fails("query refused", "volume show data");
     }
 }

@@ -28,11 +28,6 @@ class SelectorCliTest extends CommandRunner {
         catalog.submit(new Command.EndJob(request.job(), request.epoch() + 1, true, ""));
     }
 
-    private void assertFails(int code, String line, String part) {
-        assertEquals(code, run(line), out + err);
-        assertTrue(err.contains(part), err);
-    }
-
     @Override
     JsonNode json(String line) throws IOException {
         return super.json("-o json " + line);
@@ -43,7 +38,7 @@ class SelectorCliTest extends CommandRunner {
         String schedule =
                 "backup schedule --label tier=gold --every 1d --store /b --keep-daily 7 --drill-every 1w";
         succeeds(schedule, "warning: no volume has the labels tier=gold");
-        assertFails(1, "backup run --label tier=gold", "no volume has the labels");
+        fails("no volume has the labels", "backup run --label tier=gold");
 
         succeeds("volume label data tier=gold team=a");
         succeeds(schedule, "data", "every 1d to /b, drill every 1w", "7 daily", "1 scheduled");
@@ -57,12 +52,12 @@ class SelectorCliTest extends CommandRunner {
 
         catalog.submit(new Command.RegisterRunner(1, "r1"));
         succeeds("volume label log team=a");
-        assertFails(1, "backup run --label team=a", "no backup schedule has volume 'log'");
+        fails("no backup schedule has volume 'log'", "backup run --label team=a");
         succeeds("backup run --label tier=gold", "idle");
         assertEquals(2, catalog.job().state().epoch());
 
-        assertFails(1, "backup unschedule data", "backup unschedule --label tier=gold");
-        assertFails(1, "backup unschedule --label tier=gold --store /c", "no backup selector has");
+        fails("backup unschedule --label tier=gold", "backup unschedule data");
+        fails("no backup selector has", "backup unschedule --label tier=gold --store /c");
         succeeds("backup unschedule --label tier=gold", "unscheduled tier=gold");
         assertEquals(0, json("backup schedules").get("schedules").size());
         succeeds("events", "selector tier=gold no longer schedules backups to /b");
@@ -81,7 +76,7 @@ class SelectorCliTest extends CommandRunner {
 
         String unschedule = "snapshot unschedule --label tier=gold --snapshots --yes";
         var refusal = catalog.on(Command.DeleteSnapshot.class).refuse(ErrorCode.HELD, "it is held");
-        assertFails(1, unschedule, "1 of the selector's snapshots cannot be deleted");
+        fails("1 of the selector's snapshots cannot be deleted", unschedule);
         refusal.end();
         succeeds(unschedule);
 
@@ -92,9 +87,9 @@ class SelectorCliTest extends CommandRunner {
 
     @Test
     void needsEitherNamesOrLabels() {
-        assertFails(2, "snapshot schedule --every 1h --keep 1", "--label");
-        assertFails(2, "snapshot unschedule data --label a=b", "not both");
-        assertFails(2, "backup run", "--label");
+        fails(2, "--label", "snapshot schedule --every 1h --keep 1");
+        fails(2, "not both", "snapshot unschedule data --label a=b");
+        fails(2, "--label", "backup run");
         assertNotEquals(0, run("backup schedule --label tier --every 1h --store /b"));
         assertTrue(err.contains("'tier' is not KEY=VALUE"), err);
     }

@@ -53,8 +53,7 @@ class SnapshotCliTest extends CommandRunner {
         client.on(Query.ReadVolume.class).before(this::coordinate);
         catalog.register(1, "server-1", "zone", device(1, "/disk", 1L << 40));
         for (String volume : List.of("data", "log")) {
-            assertEquals(
-                    0, run("volume", "create", volume, "--size", "2GiB", "--mirrors", "1"), err);
+            succeeds("volume create " + volume + " --size 2GiB --mirrors 1");
         }
     }
 
@@ -111,10 +110,9 @@ class SnapshotCliTest extends CommandRunner {
         }
     }
 
-    private List<String> names(String... args) throws Exception {
-        assertEquals(0, run(args), () -> err);
+    private List<String> names(String line) throws Exception {
         List<String> names = new ArrayList<>();
-        for (JsonNode s : new ObjectMapper().readTree(out).get("snapshots")) {
+        for (JsonNode s : json(line).get("snapshots")) {
             names.add(s.get("volume").asText() + "@" + s.get("name").asText());
         }
         return names;
@@ -122,54 +120,42 @@ class SnapshotCliTest extends CommandRunner {
 
     @Test
     void createsListsAndDeletesThem() throws Exception {
-        assertEquals(
-                List.of("data@a", "log@a"),
-                names("snapshot", "create", "data@a", "log@a", "-o", "json"));
-        assertEquals(0, run("snapshot", "create", "data@b"), () -> err);
+        assertEquals(List.of("data@a", "log@a"), names("snapshot create data@a log@a -o json"));
+        succeeds("snapshot create data@b");
         assertTrue(
                 out.matches("SNAPSHOT +SIZE +AGE +STATE +GROUP\ndata@b +2GiB +\\d+s +taken +-\n"),
                 out);
 
-        assertEquals(List.of("data@a", "data@b", "log@a"), names("snapshot", "list", "-o", "json"));
-        assertEquals(List.of("data@a", "data@b"), names("snapshot", "list", "data", "-o", "json"));
-        assertEquals(List.of("data@a", "data@b"), names("volume", "show", "data", "-o", "json"));
-        assertEquals(0, run("volume", "show", "data"), () -> err);
-        assertTrue(out.contains("\nsnapshots\nSNAPSHOT"), out);
+        assertEquals(List.of("data@a", "data@b", "log@a"), names("snapshot list -o json"));
+        assertEquals(List.of("data@a", "data@b"), names("snapshot list data -o json"));
+        assertEquals(List.of("data@a", "data@b"), names("volume show data -o json"));
+        succeeds("volume show data", "\nsnapshots\nSNAPSHOT");
 
-        assertEquals(0, run("snapshot", "delete", "data@a", "--yes"), () -> err);
+        succeeds("snapshot delete data@a --yes");
         assertEquals("deleted data@a\n", out);
-        assertEquals(List.of("data@b"), names("snapshot", "list", "data", "-o", "json"));
+        assertEquals(List.of("data@b"), names("snapshot list data -o json"));
     }
 
     @Test
     void theMirrorsOfKeptSnapshotsCanBeExplainedAndOverridden() throws Exception {
-        assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
-        VolumeView view = ((Answer.Volume) catalog.ask(new Query.ShowVolume("data"))).view();
+        succeeds("snapshot create data@a");
+        VolumeView view = catalog.volume("data");
         String mirror = Long.toString(view.extents().getFirst().mirrors().getFirst().value());
-        assertEquals(0, run("volume", "delete", "data", "--force", "--keep-snapshots"), () -> err);
+        succeeds("volume delete data --force --keep-snapshots");
 
-        assertEquals(
-                1,
-                run(
-                        "volume",
-                        "override",
-                        "data",
-                        "--mirror",
-                        mirror,
-                        "--reason",
-                        "lost",
-                        "--accept-loss"));
-        assertTrue(err.contains("is already the only one in sync"), err);
-        assertEquals(0, run("explain", "data"), () -> err);
-        assertEquals(1, run("volume", "show", "data"));
-        assertEquals(List.of("data@a"), names("volume", "show", "data", "--deleted", "-o", "json"));
+        fails(
+                "is already the only one in sync",
+                "volume override data --mirror " + mirror + " --reason lost --accept-loss");
+        succeeds("explain data");
+        ashlar(1, "volume show data");
+        assertEquals(List.of("data@a"), names("volume show data --deleted -o json"));
     }
 
     @Test
     void theOverviewExplainsKeptSnapshotsThatAreAtRisk() {
-        assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
-        assertEquals(0, run("volume", "delete", "data", "--force", "--keep-snapshots"), () -> err);
-        catalog.submit(new Command.ExpireServer(catalog.process(1).server(), 1));
+        succeeds("snapshot create data@a");
+        succeeds("volume delete data --force --keep-snapshots");
+        catalog.expire(1);
 
         Overview overview = Overview.ask(catalog, List::of);
 
@@ -179,26 +165,25 @@ class SnapshotCliTest extends CommandRunner {
 
     @Test
     void aCloneNamesItsOrigin() throws Exception {
-        assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
-        assertEquals(0, run("snapshot", "clone", "data@a", "trial"), () -> err);
-        assertEquals(0, run("volume", "show", "trial"), () -> err);
-        assertTrue(out.contains("\nclone of\ndata@a"), out);
-        assertEquals(0, run("volume", "show", "data", "-o", "json"), () -> err);
+        succeeds("snapshot create data@a");
+        succeeds("snapshot clone data@a trial");
+        succeeds("volume show trial", "\nclone of\ndata@a");
+        succeeds("volume show data -o json");
         assertTrue(new ObjectMapper().readTree(out).get("origin").isNull(), out);
     }
 
     @Test
     void listsTheDeletedSnapshotsThatClonesKeep() throws Exception {
-        assertEquals(0, run("snapshot", "create", "data@a", "log@a"), () -> err);
-        assertEquals(0, run("snapshot", "clone", "data@a", "one"), () -> err);
-        assertEquals(0, run("snapshot", "clone", "data@a", "two"), () -> err);
-        assertEquals(0, run("snapshot", "clone", "log@a", "other"), () -> err);
-        assertEquals(0, run("snapshot", "create", "two@b"), () -> err);
-        assertEquals(0, run("snapshot", "clone", "two@b", "three"), () -> err);
-        assertEquals(0, run("snapshot", "delete", "data@a", "--yes"), () -> err);
-        assertEquals(0, run("volume", "delete", "two", "--force", "--snapshots"), () -> err);
+        succeeds("snapshot create data@a log@a");
+        succeeds("snapshot clone data@a one");
+        succeeds("snapshot clone data@a two");
+        succeeds("snapshot clone log@a other");
+        succeeds("snapshot create two@b");
+        succeeds("snapshot clone two@b three");
+        succeeds("snapshot delete data@a --yes");
+        succeeds("volume delete two --force --snapshots");
 
-        assertEquals(0, run("snapshot", "list", "--deleted"), () -> err);
+        succeeds("snapshot list --deleted");
         assertEquals(
                 """
                 DELETED SNAPSHOT SIZE VOLUME USED BY
@@ -206,61 +191,59 @@ class SnapshotCliTest extends CommandRunner {
                 two@b 2GiB deleted three
                 """,
                 out.replaceAll(" +", " "));
-        assertEquals(List.of("two@b"), names("snapshot", "list", "two", "--deleted", "-o", "json"));
+        assertEquals(List.of("two@b"), names("snapshot list two --deleted -o json"));
     }
 
     @Test
     void flattenSucceedsOnlyOnceTheCloneHasNoParent() throws Exception {
-        assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
-        assertEquals(0, run("snapshot", "clone", "data@a", "trial"), () -> err);
-        assertEquals(0, run("snapshot", "create", "trial@early"), () -> err);
-        assertEquals(0, run("volume", "flatten", "trial", "--no-wait", "-o", "json"), () -> err);
+        succeeds("snapshot create data@a");
+        succeeds("snapshot clone data@a trial");
+        succeeds("snapshot create trial@early");
+        succeeds("volume flatten trial --no-wait -o json");
         assertFalse(new ObjectMapper().readTree(out).get("flattened").asBoolean(true), out);
-        assertNotEquals(0, run("volume", "flatten", "trial", "--timeout", "0"));
+        assertNotEquals(0, run("volume flatten trial --timeout 0"));
         assertTrue(err.contains("continues in the background"), err);
 
-        VolumeRow trial =
-                ((Answer.Volume) catalog.ask(new Query.ShowVolume("trial"))).view().volume();
+        VolumeRow trial = catalog.volume("trial").volume();
 
         UnreadableRange range = new UnreadableRange(trial.id(), 0, 1 << 20, true);
         catalog.heartbeat(
                 1, MemoryCluster.CURRENT.withLoad(ServerLoad.NONE.withUnreadable(List.of(range))));
         heard = false; // no later heartbeat replaces this one
-        assertNotEquals(0, run("volume", "flatten", "trial", "--timeout", "0"));
+        assertNotEquals(0, run("volume flatten trial --timeout 0"));
         assertTrue(err.contains("the flatten of volume 'trial' cannot finish"), err);
 
         catalog.submit(new Command.OriginCopied(trial.id(), trial.lease().epoch()));
-        assertEquals(0, run("volume", "flatten", "trial"), () -> err);
+        succeeds("volume flatten trial");
         assertEquals(
                 """
                 volume 'trial' does not depend on a parent snapshot
                 its earlier snapshots keep the parent until they are deleted: early
                 """,
                 out);
-        assertNotEquals(0, run("volume", "flatten", "missing"));
+        assertNotEquals(0, run("volume flatten missing"));
     }
 
     @Test
     void rollsBackAnIncompleteSnapshot() throws Exception {
         dead.add("log");
-        assertEquals(1, run("snapshot", "create", "data@a", "log@a", "--timeout", "0"));
-        assertTrue(err.contains("'data@a' was not taken"), err);
+        fails("'data@a' was not taken", "snapshot create data@a log@a --timeout 0");
         assertTrue(err.contains("waits for volume 'log'"), err);
         assertTrue(err.contains("none is kept"), err);
-        assertEquals(List.of(), names("snapshot", "list", "-o", "json"));
+        assertEquals(List.of(), names("snapshot list -o json"));
     }
 
     @Test
     void saysWhyACoordinatorHasAbortedEveryAttempt() throws Exception {
         dead.add("log");
         hurried = true;
-        assertEquals(1, run("snapshot", "create", "data@a", "log@b"));
+        ashlar(1, "snapshot create data@a log@b");
         assertEquals(
                 "ashlar: snapshot data@a was not taken: held for 500 ms; still waiting for 'log'"
                         + " on server 'server-1'; none is kept\n",
                 err);
         assertEquals(3, aborts);
-        assertEquals(List.of(), names("snapshot", "list", "-o", "json"));
+        assertEquals(List.of(), names("snapshot list -o json"));
     }
 
     @Test
@@ -268,23 +251,21 @@ class SnapshotCliTest extends CommandRunner {
         dead.add("log");
         hurried = true;
         afterAbort = dead::clear;
-        assertEquals(0, run("snapshot", "create", "data@a", "log@b"), () -> err);
+        succeeds("snapshot create data@a log@b");
         assertEquals(1, aborts);
-        assertEquals(2, names("snapshot", "list", "-o", "json").size());
+        assertEquals(2, names("snapshot list -o json").size());
     }
 
     @Test
     void saysWhichWereTakenAtOneInstant() throws Exception {
-        assertEquals(0, run("snapshot", "create", "data@a", "log@b", "-o", "json"), () -> err);
-        JsonNode made = new ObjectMapper().readTree(out).get("snapshots");
+        JsonNode made = json("snapshot create data@a log@b -o json").get("snapshots");
         long group = made.get(0).get("id").asLong();
         assertEquals(group, made.get(0).get("group").asLong());
         assertEquals(group, made.get(1).get("group").asLong());
-        run("snapshot", "create", "log@c", "-o", "json");
+        run("snapshot create log@c -o json");
         made = new ObjectMapper().readTree(out).get("snapshots");
         assertEquals(0, made.get(0).get("group").asLong());
-        assertEquals(1, run("snapshot", "create", "data@c", "data@d"));
-        assertTrue(err.contains("'data' is named twice"), err);
+        fails("'data' is named twice", "snapshot create data@c data@d");
     }
 
     @Test
@@ -292,77 +273,54 @@ class SnapshotCliTest extends CommandRunner {
         catalog.heartbeat(
                 1, MemoryCluster.CURRENT); // a heartbeat from another process does not count
         heard = false;
-        assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
+        succeeds("snapshot create data@a");
     }
 
     @Test
     void schedulesAndUnschedules() throws Exception {
-        assertEquals(
-                0,
-                run(
-                        "snapshot",
-                        "schedule",
-                        "data,log",
-                        "--every",
-                        "90min",
-                        "--keep",
-                        "24",
-                        "--at",
-                        "02:30"),
-                () -> err);
+        succeeds("snapshot schedule data,log --every 90min --keep 24 --at 02:30");
         String line = out.lines().toList().getLast();
         assertTrue(line.matches("data,log +90min +02:30 +24 +20[-0-9T:]+Z +well"), out);
-        run("snapshot", "schedule", "data", "--every", "1d", "--keep", "7");
-        assertEquals(0, run("snapshot", "schedules", "-o", "json"), () -> err);
-        JsonNode schedules = new ObjectMapper().readTree(out).get("schedules");
+        run("snapshot schedule data --every 1d --keep 7");
+        JsonNode schedules = json("snapshot schedules -o json").get("schedules");
         assertEquals(2, schedules.size());
         assertEquals(5400, schedules.get(0).get("every").asLong());
 
-        assertEquals(1, run("snapshot", "unschedule", "log"));
-        assertTrue(err.contains("no schedule covers exactly the volumes log"), err);
-        assertEquals(0, run("snapshot", "unschedule", "log,data"), () -> err);
+        fails("no schedule covers exactly the volumes log", "snapshot unschedule log");
+        succeeds("snapshot unschedule log,data");
         assertEquals("unscheduled log,data\n", out);
-        assertEquals(1, run("snapshot", "unschedule", "data", "--every", "1h"));
-        assertEquals(0, run("snapshot", "unschedule", "data", "--every", "24h"), () -> err);
+        ashlar(1, "snapshot unschedule data --every 1h");
+        succeeds("snapshot unschedule data --every 24h");
     }
 
     @Test
     void refusesInvalidSchedules() {
-        assertEquals(2, run("snapshot", "schedule", "data", "--every", "1h"));
-        assertEquals(2, run("snapshot", "schedule", "data", "--every", "0", "--keep", "1"));
-        assertTrue(err.contains("'0' is not a period"), err);
-        assertEquals(2, run("snapshot", "schedule", "data", "--every", "0h", "--keep", "1"));
-        assertTrue(err.contains("at least 1s"), err);
-        assertEquals(1, run("snapshot", "schedule", "data", "--every", "1h", "--keep", "0"));
-        assertTrue(err.contains("keep at least 1"), err);
-        String[] late = {
-            "snapshot", "schedule", "data", "--every", "1h", "--keep", "1", "--at", "25:00"
-        };
-        assertEquals(2, run(late));
-        assertTrue(err.contains("not a time of day"), err);
+        ashlar(2, "snapshot schedule data --every 1h");
+        fails(2, "'0' is not a period", "snapshot schedule data --every 0 --keep 1");
+        fails(2, "at least 1s", "snapshot schedule data --every 0h --keep 1");
+        fails("keep at least 1", "snapshot schedule data --every 1h --keep 0");
+        fails(2, "not a time of day", "snapshot schedule data --every 1h --keep 1 --at 25:00");
     }
 
     @Test
     void refusesInvalidAndDuplicateNames() {
         for (String wrong : List.of("data", "@a", "data@")) {
-            assertEquals(2, run("snapshot", "create", wrong), wrong);
-            assertTrue(err.contains("VOLUME@NAME"), err);
+            fails(2, "VOLUME@NAME", "snapshot create " + wrong);
         }
-        assertEquals(2, run("snapshot", "create"));
-        assertEquals(1, run("snapshot", "create", "data@a@b"));
-        assertEquals(1, run("snapshot", "delete", "data@a"));
+        ashlar(2, "snapshot create");
+        ashlar(1, "snapshot create data@a@b");
+        ashlar(1, "snapshot delete data@a");
         assertEquals("ashlar: no snapshot 'data@a'\n", err);
-        assertEquals(0, run("snapshot", "create", "data@a"));
-        assertEquals(1, run("snapshot", "create", "log@b", "data@a"));
-        assertTrue(err.contains("'data@a' exists"), err);
+        succeeds("snapshot create data@a");
+        fails("'data@a' exists", "snapshot create log@b data@a");
     }
 
     @Test
     void deletesAVolumeWithSnapshotsOnlyOnRequest() {
-        run("snapshot", "create", "data@a");
-        assertEquals(1, run("volume", "delete", "data", "--force"));
+        run("snapshot create data@a");
+        ashlar(1, "volume delete data --force");
         assertTrue(err.contains("1 snapshot") && err.contains("--snapshots"), err);
-        assertEquals(0, run("volume", "delete", "data", "--force", "--snapshots"), () -> err);
+        succeeds("volume delete data --force --snapshots");
     }
 
     @Test

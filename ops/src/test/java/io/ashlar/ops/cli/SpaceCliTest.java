@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +40,6 @@ class SpaceCliTest extends CommandRunner {
     private static final Holder SERVER = new Holder(new ServerId("s1"), 1);
     private static final DeviceId OLD = new DeviceId(new UUID(4, 1));
     private static final DeviceId NEW = new DeviceId(new UUID(4, 2));
-    private static final Pattern ADVICE = Pattern.compile("'ashlar ([^']+)'");
 
     private final MemoryCluster catalog = new MemoryCluster(() -> 0);
     private final ServerReport report =
@@ -75,7 +73,7 @@ class SpaceCliTest extends CommandRunner {
     }
 
     private VolumeRow row(String name) {
-        return ((Answer.Volume) catalog.ask(new Query.ShowVolume(name))).view().volume();
+        return catalog.volume(name).volume();
     }
 
     private void asCoordinator(String name, Function<VolumeRow, Command> command) {
@@ -93,7 +91,7 @@ class SpaceCliTest extends CommandRunner {
      * The image has 8 MiB, of which it has replaced 2 MiB since its snapshot. The clones are empty.
      */
     private void reportSizes() {
-        VolumeView golden = ((Answer.Volume) catalog.ask(new Query.ShowVolume("golden"))).view();
+        VolumeView golden = catalog.volume("golden");
         MirrorSpace space =
                 new MirrorSpace(
                         golden.extents().getFirst().mirrors().getFirst(),
@@ -121,8 +119,7 @@ class SpaceCliTest extends CommandRunner {
     }
 
     private void follow(String message) {
-        List<String> commands =
-                ADVICE.matcher(message).results().map(found -> found.group(1)).toList();
+        List<String> commands = advisedCommands(message);
         assertFalse(commands.isEmpty(), message);
         commands.forEach(this::succeeds);
     }
@@ -169,7 +166,7 @@ class SpaceCliTest extends CommandRunner {
         succeeds("volume delete golden --snapshots");
         snapshot("vm2");
         assertContains(succeeds("df"), "golden~1 (deleted) 16MiB 1 0B 8MiB 8MiB 0B -");
-        Answer.Servers servers = (Answer.Servers) catalog.ask(new Query.ListServers(true));
+        Answer.Servers servers = catalog.servers();
         LeaderView leader =
                 new LeaderView(List.of(), Map.of(), servers.reports(), Set.of(), Map.of(), 0, 0);
         String advice = LargestUsers.describe(catalog.tables(), leader, OLD);
@@ -234,8 +231,7 @@ class SpaceCliTest extends CommandRunner {
         reportSizes();
         succeeds("settings --undelete-period 1d");
         succeeds("volume delete golden --snapshots");
-        succeeds("df");
-        assertTrue(out.contains("golden~1 (deleted)"), out);
+        succeeds("df", "golden~1 (deleted)");
         assertTrue(out.contains("deleted volumes hold 10MiB"), out);
         succeeds("volume purge golden");
         succeeds("df");

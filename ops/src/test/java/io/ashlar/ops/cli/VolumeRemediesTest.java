@@ -18,17 +18,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteProgress;
-import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.StalledCopy;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.testing.SampleRewrites;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -312,20 +312,8 @@ class VolumeRemediesTest extends Remedies {
     @Covers(faults = REWRITE, problems = ProblemKind.REWRITE_INTERRUPTED)
     void anInterruptedRewriteIsUndone() {
         create("db", 3);
-        RewriteSource source =
-                new RewriteSource(RewriteSource.Kind.IMPORT, "/db.img", "1", 0, "", "", false);
-        site.accept(
-                new Command.StartRewrite(
-                        RewriteRow.of(
-                                site.view("db").volume().id(),
-                                UUID.randomUUID(),
-                                source,
-                                "before",
-                                RewriteProgress.Undo.SNAPSHOT,
-                                UUID.randomUUID(),
-                                "a test"),
-                        0,
-                        false));
+        VolumeId db = site.view("db").volume().id();
+        site.accept(SampleRewrites.start(db, SampleRewrites.IMPORT, RewriteProgress.Undo.SNAPSHOT));
         Advice running = finding("explain db", "is being rewritten").await();
         site.pass(Liveness.TIMEOUT);
         running.assertGone();

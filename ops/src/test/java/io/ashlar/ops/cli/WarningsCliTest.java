@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import static io.ashlar.ops.testing.MemoryCluster.device;
+import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,6 @@ import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.Problem;
@@ -51,19 +51,11 @@ class WarningsCliTest extends CommandRunner {
     }
 
     private List<Problem> problems() {
-        return ((Answer.Servers) catalog.ask(new Query.ListServers(true))).problems();
+        return catalog.servers().problems();
     }
 
     private List<String> kinds() {
         return problems().stream().map(Problem::kind).toList();
-    }
-
-    private static List<String> advice(Problem problem) {
-        return Pattern.compile("'ashlar ([^']+)'")
-                .matcher(problem.message())
-                .results()
-                .map(found -> found.group(1))
-                .toList();
     }
 
     private void report(DaemonName.Kind kind, String name, boolean authority, long days) {
@@ -86,7 +78,7 @@ class WarningsCliTest extends CommandRunner {
         now += 2 * DAY;
         assertEquals(List.of(ProblemKind.TOKEN_EXPIRING.id()), kinds());
 
-        advice(problems().getFirst()).forEach(this::succeeds);
+        advisedCommands(problems().getFirst().message()).forEach(this::succeeds);
 
         assertEquals(List.of(), kinds());
         TokenRow next = catalog.tables().tokens().rows().getFirst();
@@ -119,14 +111,12 @@ class WarningsCliTest extends CommandRunner {
         succeeds("volume create db --size 1GiB --mirrors 1");
         report(DaemonName.Kind.SERVER, "s1", false, 1);
         assertEquals(List.of(ProblemKind.CERTIFICATE_EXPIRING.id()), kinds());
-        catalog.submit(new Command.ExpireServer(catalog.process(1).server(), 1));
+        catalog.expire(1);
         now += 10 * DAY;
 
         ClusterTables cluster =
-                ClusterTables.of(
-                        (Answer.Servers) catalog.ask(new Query.ListServers(true)),
-                        catalog.tables().cluster().settings());
-        VolumeView db = ((Answer.Volume) catalog.ask(new Query.ShowVolume("db"))).view();
+                ClusterTables.of(catalog.servers(), catalog.tables().cluster().settings());
+        VolumeView db = catalog.volume("db");
         for (Explanation explanation :
                 List.of(
                         ServerDiagnosis.of(catalog.process(1).server(), cluster, List.of(db)),
@@ -170,13 +160,7 @@ class WarningsCliTest extends CommandRunner {
     }
 
     private void heartbeat(long freeBytes, List<DeviceGrowth> growth) {
-        ServerReport report =
-                new ServerReport(
-                        "",
-                        List.of(),
-                        List.of(
-                                new ServerReport.DeviceSpace(
-                                        DEVICE, 1000 * GIB - freeBytes, freeBytes)));
+        ServerReport report = spaceReport("", 1, 1000 * GIB - freeBytes, freeBytes);
         catalog.heartbeat(1, report.withLoad(ServerLoad.NONE.withGrowth(growth)));
     }
 

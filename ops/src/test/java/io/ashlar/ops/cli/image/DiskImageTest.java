@@ -1,12 +1,11 @@
 package io.ashlar.ops.cli.image;
 
+import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -54,7 +53,7 @@ class DiskImageTest {
     }
 
     private static String refusal(Path file) {
-        return String.valueOf(assertThrows(StorageException.class, () -> look(file)).getMessage());
+        return failureMessage(() -> look(file));
     }
 
     @ParameterizedTest

@@ -1,10 +1,9 @@
 package io.ashlar.ops.cli.session;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.MetadataGroup;
@@ -35,13 +34,7 @@ class FailFastClientTest {
         slow.on(Object.class).hang();
         try (ServerSocket _ = new ServerSocket(port, 50, loopback);
                 MetadataClient client = new FailFastClient(slow, atStart)) {
-            String said =
-                    String.valueOf(
-                            assertThrows(
-                                            StorageException.class,
-                                            () -> client.ask(new Query.ShowStatus()))
-                                    .getMessage());
-            assertTrue(said.contains(peer + " (connected, but silent"), said);
+            assertFails(peer + " (connected, but silent", () -> client.ask(new Query.ShowStatus()));
         }
     }
 }
