@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Quota;
-import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.ops.testing.MemoryCluster;
@@ -23,7 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -149,17 +147,12 @@ class AccessTest {
         }
     }
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
     private final ApiClient tenant;
 
     AccessTest(@TempDir Path store) {
         api = new TestApi(store);
         tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     /** Joins the table with the served OpenAPI file, and fails if either lacks a route. */
@@ -363,9 +356,7 @@ class AccessTest {
     void onlyAnAdministratorRemovesAScheduleWhoseStoreIsNotOffered() {
         api.createWithSnapshot("a-1");
         BackupTask vault = new BackupTask("/vault", "", BackupTask.Keep.ALL);
-        api.cluster.submit(
-                new Command.SetJob(
-                        List.of("a-1"), new Recurrence(Period.parse("1d"), 0), vault, 0));
+        api.cluster.schedule("1d", vault, 0, "a-1");
         String remove = "DELETE /v1/backup-schedules/";
         String operators = tenant.list("/v1/backup-schedules", "id").getFirst();
         JsonNode own =

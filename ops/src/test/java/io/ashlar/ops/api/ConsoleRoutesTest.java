@@ -12,16 +12,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The requests that the API has for its console. */
 class ConsoleRoutesTest {
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
     private final ApiClient tenant;
     private final Path store;
 
@@ -29,11 +28,6 @@ class ConsoleRoutesTest {
         this.store = store;
         api = new TestApi(store);
         tenant = api.client("tenant", Role.VIEWER, "a-", Quota.NONE);
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     @Test
@@ -93,16 +87,7 @@ class ConsoleRoutesTest {
             Files.createDirectory(store.resolve(name));
             rates.add(new ServerReport.VolumeUse(name, 1, 1, 1, 1, 1, 0, 4096));
         }
-        api.cluster.heartbeat(
-                1,
-                new ServerReport(
-                        "1",
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        rates,
-                        ServerReport.ABILITIES,
-                        Set.of()));
+        api.cluster.report(1, rates);
         assertEquals(List.of("a-1"), tenant.list("/v1/backup-stores/main/volumes", "name"));
         assertEquals(
                 List.of("a-1"),

@@ -1,5 +1,6 @@
 package io.ashlar.ops.api;
 
+import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,7 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,7 +35,7 @@ class HealthApiTest {
 
     private static final long GIB = 1L << 30;
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
 
     HealthApiTest(@TempDir Path store) {
         api = new TestApi(store);
@@ -44,18 +45,10 @@ class HealthApiTest {
         api.admin.send("POST /v1/volumes {'name':'db','size':1048576}").expect(201);
     }
 
-    @AfterEach
-    void stop() {
-        api.close();
-    }
-
     private void report(int number, long freeBytes) {
         DeviceId device = new DeviceId(new UUID(4, number));
         ServerReport report =
-                new ServerReport(
-                                "1",
-                                List.of(),
-                                List.of(new ServerReport.DeviceSpace(device, GIB, freeBytes)))
+                spaceReport("1", number, GIB, freeBytes)
                         .withAbilities(ServerReport.ABILITIES)
                         .withLoad(
                                 ServerLoad.NONE.withDeviceChecks(

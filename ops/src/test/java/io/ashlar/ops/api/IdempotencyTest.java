@@ -17,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that a request that is repeated with its key has one effect. */
 class IdempotencyTest {
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
     private final ApiClient keyed;
 
     IdempotencyTest(@TempDir Path directory) throws IOException {
@@ -36,11 +36,6 @@ class IdempotencyTest {
         api.cluster.useMasterKeys(MasterKeys.open(keys));
         keyed = api.admin.withKey("key-1");
         api.createWithSnapshot("db", "log");
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     @ParameterizedTest

@@ -8,7 +8,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,18 +16,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs are refused, shown and cancelled. */
 class JobsApiTest {
-    private final TestApi api;
+    @AutoClose private final TestApi api;
     private final ApiClient tenant;
 
     JobsApiTest(@TempDir Path store) {
         api = new TestApi(store);
         tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
         api.createWithSnapshot("a-1");
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     @Test

@@ -7,23 +7,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.ops.cli.CommandRunner;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command line has the abilities of the routes for platform drivers. */
 class PlatformCommandsTest {
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
 
     PlatformCommandsTest(@TempDir Path store) {
         api = new TestApi(store);
         api.createWithSnapshot("db");
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     private String run(int status, String line) {

@@ -18,8 +18,8 @@ import io.ashlar.ops.report.RevertReport;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,18 +30,13 @@ class PlatformRoutesTest {
 
     private static final String DISK = "/v1/volumes/a-1";
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
     private final ApiClient tenant;
 
     PlatformRoutesTest(@TempDir Path store) {
         api = new TestApi(store);
         tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
         api.createWithSnapshot("a-1", "b-1");
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     private ApiClient ifUnchanged() {

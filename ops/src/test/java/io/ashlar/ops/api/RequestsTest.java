@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,15 +38,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks bad input, paging and the event stream. */
 class RequestsTest {
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
 
     RequestsTest(@TempDir Path store) {
         api = new TestApi(store);
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     @Test

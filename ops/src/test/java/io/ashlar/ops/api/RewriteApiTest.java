@@ -6,16 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.RewriteProgress;
-import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.testing.SampleRewrites;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +22,7 @@ class RewriteApiTest {
 
     private static final String DB = "/v1/volumes/db";
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
 
     /**
      * Leaves a restore from a store of another machine, whose process has died before its first
@@ -33,33 +31,13 @@ class RewriteApiTest {
     RewriteApiTest(@TempDir Path store) {
         api = new TestApi(store);
         api.createWithSnapshot("db");
-        RewriteSource source =
-                new RewriteSource(
-                        RewriteSource.Kind.RESTORE,
-                        "db@monday",
-                        "1",
-                        0,
-                        store.resolve("other").toString(),
-                        "",
-                        false);
+        RewriteSource source = SampleRewrites.restoreFrom(store.resolve("other"), "");
         VolumeId db = new VolumeId(api.admin.send("GET " + DB).expect(200).get("id").asLong());
-        RewriteRow row =
-                RewriteRow.of(
-                        db,
-                        UUID.randomUUID(),
-                        source,
-                        "until",
-                        RewriteProgress.Undo.SNAPSHOT,
-                        UUID.randomUUID(),
-                        "a test");
-        Answers.expect(
-                api.cluster.submit(new Command.StartRewrite(row, 0, false)), Answer.Rewrites.class);
-        api.cluster.pass(Liveness.TIMEOUT);
-    }
 
-    @AfterEach
-    void stop() {
-        api.close();
+        Answers.expect(
+                api.cluster.submit(SampleRewrites.start(db, source, RewriteProgress.Undo.SNAPSHOT)),
+                Answer.Rewrites.class);
+        api.cluster.pass(Liveness.TIMEOUT);
     }
 
     private JsonNode job(String action) {

@@ -1,7 +1,7 @@
 package io.ashlar.ops.api;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -63,9 +63,7 @@ class TokenCacheTest {
         down = true;
 
         assertEquals(Optional.of(TOKEN), findAfter(2000));
-        assertEquals(
-                ErrorCode.UNAVAILABLE,
-                assertThrows(StorageException.class, () -> findAfter(1001)).code());
+        assertFails(ErrorCode.UNAVAILABLE, () -> findAfter(1001));
     }
 
     @Test

@@ -1,11 +1,10 @@
 package io.ashlar.ops.api;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
@@ -13,25 +12,20 @@ import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the routes and commands for deleted volumes and delete protection. */
 class UndeleteApiTest {
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
     private final ApiClient tenant;
 
     UndeleteApiTest(@TempDir Path store) {
         api = new TestApi(store);
         tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
         ashlar("settings --undelete-period 7d");
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     private String ashlar(String line) {
@@ -98,12 +92,8 @@ class UndeleteApiTest {
         String first = "db~" + createAndDelete("db");
         String second = "db~" + createAndDelete("db");
         RecoverableVolumes deleted = new RecoverableVolumes(MetadataRequests.over(api.cluster));
-        assertEquals(
-                ErrorCode.CONFLICT,
-                assertThrows(StorageException.class, () -> deleted.get("db")).code());
-        assertEquals(
-                ErrorCode.NOT_FOUND,
-                assertThrows(StorageException.class, () -> deleted.get("d")).code());
+        assertFails(ErrorCode.CONFLICT, () -> deleted.get("db"));
+        assertFails(ErrorCode.NOT_FOUND, () -> deleted.get("d"));
         assertTrue(ashlar("volume list --deleted").contains(second));
         assertTrue(ashlar("volume show " + second).contains("ashlar volume undelete"));
         ashlar("volume undelete " + first + " --as old");

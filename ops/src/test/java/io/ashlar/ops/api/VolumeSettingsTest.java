@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Changes settings and system labels through the command line and the API. */
 class VolumeSettingsTest {
 
-    private final TestApi api;
+    @AutoClose private final TestApi api;
     private final FaultyClient leader;
     private final CommandRunner cli;
 
@@ -36,11 +36,6 @@ class VolumeSettingsTest {
         leader = new FaultyClient(api.cluster);
         cli = CommandRunner.on(leader);
         cli.ashlar("volume create db --size 1MiB --mirrors 1");
-    }
-
-    @AfterEach
-    void stop() {
-        api.close();
     }
 
     private VolumeSettings settings(String name) {

@@ -1,11 +1,11 @@
 package io.ashlar.ops.csi;
 
+import static io.ashlar.ops.csi.CsiRequests.BLOCK;
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.rpc.CallFailure;
@@ -13,8 +13,6 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Holder;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls.Publish;
 import io.ashlar.ops.csi.message.ControllerCalls.Published;
 import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
@@ -59,21 +57,17 @@ class NvmePublishingTest {
     }
 
     private Map<String, String> publish(String volume, String node) {
-        Capability alone =
-                new Capability(
-                        Optional.of(new Capability.Block()),
-                        Optional.empty(),
-                        Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
+
         byte[] request =
-                Messages.encode(new Publish(volume, node, Optional.of(alone), false, Map.of()));
+                Messages.encode(new Publish(volume, node, Optional.of(BLOCK), false, Map.of()));
         byte[] response = methods.call("csi.v1.Controller/ControllerPublishVolume", request);
         return Messages.decode(Published.class, response).context();
     }
 
-    private void unpublish() {
+    private void unpublish(String node) {
         methods.call(
                 "csi.v1.Controller/ControllerUnpublishVolume",
-                Messages.encode(new Unpublish("data", NODE)));
+                Messages.encode(new Unpublish("data", node)));
     }
 
     private Status refusal(String volume, String node) {
@@ -106,9 +100,7 @@ class NvmePublishingTest {
         listen(4420);
         publish("data", NODE);
 
-        methods.call(
-                "csi.v1.Controller/ControllerUnpublishVolume",
-                Messages.encode(new Unpublish("data", Driver.nodeId("worker-1"))));
+        unpublish(Driver.nodeId("worker-1"));
 
         assertEquals(List.of(), cluster.volume("data").volume().publications().rows());
     }
@@ -124,15 +116,7 @@ class NvmePublishingTest {
                 .forEach((way, volumes) -> {
                     var options =
                             new Driver.NodeOptions("worker-1", Optional.empty(), way, 0, notes);
-                    String message =
-                            String.valueOf(
-                                    assertThrows(
-                                                    StorageException.class,
-                                                    () ->
-                                                            Driver.checkNothingUsesTheOtherProtocol(
-                                                                    options))
-                                            .getMessage());
-                    assertTrue(message.contains(volumes), message);
+                    assertFails(volumes, () -> Driver.checkNothingUsesTheOtherProtocol(options));
                 });
     }
 
@@ -158,7 +142,7 @@ class NvmePublishingTest {
                 new NvmeTarget(target.export(), log.subsystem(), log.uuid(), log.addresses());
         assertEquals(Optional.empty(), publications.addresses("data", ofAnotherId));
 
-        unpublish();
+        unpublish(NODE);
         assertEquals(Optional.empty(), publications.addresses("data", target));
         NvmeTarget next = NvmeTarget.of(publish("data", NODE));
         assertEquals(NODE + ":1", target.hostNqn(NODE));

@@ -1,5 +1,6 @@
 package io.ashlar.ops.api.http;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.StorageException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -247,17 +247,14 @@ class HttpListenerTest {
 
     @Test
     void doesNotListenBeyondLoopbackWithoutTls() {
-        StorageException refused =
-                assertThrows(
-                        StorageException.class,
-                        () ->
-                                new HttpListener(
-                                                new HostPort("0.0.0.0", 0),
-                                                Optional.empty(),
-                                                HttpLimits.DEFAULT,
-                                                this::echo)
-                                        .close());
-
-        assertTrue(String.valueOf(refused.getMessage()).contains("--https-certificate"));
+        assertFails(
+                "--https-certificate",
+                () ->
+                        new HttpListener(
+                                        new HostPort("0.0.0.0", 0),
+                                        Optional.empty(),
+                                        HttpLimits.DEFAULT,
+                                        this::echo)
+                                .close());
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.api.resource;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,17 +13,16 @@ import io.ashlar.common.objects.StoreRefusal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.ops.action.Tokens;
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.rewrite.SnapshotRevert;
 import io.ashlar.ops.api.route.TokenClient;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.RevertReport;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,6 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 /**
  * Checks that an attempt whose instance was suspended stops when another has taken its job over.
@@ -39,24 +38,14 @@ import org.junit.jupiter.api.function.Executable;
 class RunningJobTest {
 
     private final AtomicLong millis = new AtomicLong(1000);
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), millis::get);
-    private final TokenClient caller =
-            new TokenClient(
-                    catalog,
-                    Optional.empty(),
-                    Answers.expect(
-                                    catalog.submit(
-                                            new Command.CreateToken(
-                                                    "t",
-                                                    Tokens.hash("secret"),
-                                                    Role.ADMIN,
-                                                    "",
-                                                    Quota.NONE,
-                                                    Duration.ofDays(1))),
-                                    Answer.Tokens.class)
-                            .tokens()
-                            .getFirst());
+    private final MemoryCluster catalog = new MemoryCluster(millis::get);
+    private final TokenClient caller;
+
+    RunningJobTest() {
+        catalog.token("t", Role.ADMIN, "", Quota.NONE);
+        TokenRow token = catalog.tables().tokens().rows().getFirst();
+        caller = new TokenClient(catalog, Optional.empty(), token);
+    }
 
     private RunningJob start() {
         Command command =
@@ -74,8 +63,10 @@ class RunningJobTest {
                 clock.getAsLong());
     }
 
-    private static void assertFenced(Executable work) {
-        assertEquals(ErrorCode.FENCED, assertThrows(StorageException.class, work).code());
+    private static void assertFenced(ClusterAccess cluster) {
+        Command delete = new Command.DeleteVolume("db", true);
+        assertFails(ErrorCode.FENCED, cluster::clusterId);
+        assertFails(ErrorCode.FENCED, () -> cluster.submit(delete, Answer.Done.class));
     }
 
     @Test
@@ -84,12 +75,8 @@ class RunningJobTest {
         millis.addAndGet(OperationRow.TIMEOUT.toMillis() + 1);
         RunningJob successor = start();
 
-        assertFenced(() -> suspended.cluster().clusterId());
-        assertFenced(() ->
-                suspended
-                        .cluster()
-                        .submit(new Command.DeleteVolume("db", true), Answer.Done.class));
-        assertFenced(() -> suspended.succeed(JobResult.NONE));
+        assertFenced(suspended.cluster());
+        assertFails(ErrorCode.FENCED, () -> suspended.succeed(JobResult.NONE));
         assertEquals(new ClusterId(new UUID(1, 2)), successor.cluster().clusterId());
     }
 
@@ -98,11 +85,7 @@ class RunningJobTest {
         RunningJob suspended = start();
         millis.addAndGet(OperationRow.TIMEOUT.toMillis() + 1);
 
-        assertFenced(() -> suspended.cluster().clusterId());
-        assertFenced(() ->
-                suspended
-                        .cluster()
-                        .submit(new Command.DeleteVolume("db", true), Answer.Done.class));
+        assertFenced(suspended.cluster());
     }
 
     @Test

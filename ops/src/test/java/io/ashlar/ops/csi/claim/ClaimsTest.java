@@ -30,11 +30,9 @@ import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.csi.Cluster;
 import io.ashlar.ops.csi.CsiCluster;
+import io.ashlar.ops.csi.CsiRequests;
 import io.ashlar.ops.csi.FakeApiServer;
 import io.ashlar.ops.csi.controller.Volumes;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
 import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
 import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.csi.message.Volume;
@@ -162,21 +160,7 @@ class ClaimsTest {
 
     private void create(
             String uid, Map<String, String> parameters, Optional<Volume.Source> source) {
-        Capability use =
-                new Capability(
-                        Optional.of(new Capability.Block()),
-                        Optional.empty(),
-                        Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
-        call(
-                "CreateVolume",
-                new CreateVolume(
-                        "pvc-" + uid,
-                        Optional.of(new Volume.Range(sizeBytes, 0)),
-                        List.of(use),
-                        parameters,
-                        source,
-                        Optional.empty(),
-                        Map.of()));
+        call("CreateVolume", CsiRequests.create("pvc-" + uid, sizeBytes, parameters, source));
     }
 
     /** Requires that the call for the volume pvc-1 fails, and creates nothing. */
@@ -288,9 +272,7 @@ class ClaimsTest {
     void aScheduleForTheNewDefaultStoreIsMergedWithThatOfTheClass() {
         create("1", claim("1", "", SCHEDULES));
         BackupTask own = new BackupTask("/new", "", new BackupTask.Keep(0, 0, 0, 0, 12));
-        catalog.submit(
-                new Command.SetJob(
-                        List.of("pvc-1"), new Recurrence(Period.parse("1d"), 0), own, 0));
+        catalog.schedule("1d", own, 0, "pvc-1");
         api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
         store = Optional.of(new BackupStoreAccess("/new", Optional.empty()));
 
@@ -306,12 +288,7 @@ class ClaimsTest {
         create("1", claim("1", "", SCHEDULES));
         create("2", claim("2", "", ""));
         BackupTask shared = new BackupTask("/new", "", new BackupTask.Keep(1, 0, 0, 0, 0));
-        catalog.submit(
-                new Command.SetJob(
-                        List.of("pvc-1", "pvc-2"),
-                        new Recurrence(Period.parse("1w"), 0),
-                        shared,
-                        0));
+        catalog.schedule("1w", shared, 0, "pvc-1", "pvc-2");
         api.volume(Identity.DRIVER, "pvc-1", "Bound", "db");
         store = Optional.of(new BackupStoreAccess("/new", Optional.empty()));
         ClaimMonitor restarted = newMonitor();
@@ -491,13 +468,11 @@ class ClaimsTest {
     /** Leaves pvc-1 as a restore of 'db' that has ended, and that no call has returned. */
     private void restoreWithoutReturning() {
         create("1", claim("1", "", ""));
-        catalog.submit(
-                new Command.SetLabels(
-                        "pvc-1",
-                        pairs(
-                                "ashlar.io/restored-by=%s csi.ashlar.io/restored-from=shop/db %s=shop/db"
-                                        .formatted(Restores.id("pvc-1"), Restores.CLAIM_LABEL)),
-                        Set.of()));
+        catalog.label(
+                "pvc-1",
+                pairs(
+                        "ashlar.io/restored-by=%s csi.ashlar.io/restored-from=shop/db %s=shop/db"
+                                .formatted(Restores.id("pvc-1"), Restores.CLAIM_LABEL)));
     }
 
     private boolean exists(String volume) {
@@ -546,11 +521,8 @@ class ClaimsTest {
         String restore = Restores.id("pvc-1").toString();
         String restoredBy = "ashlar.io/restored-by";
         create("1", claim("1", "", ""));
-        catalog.submit(
-                new Command.SetLabels(
-                        "pvc-1",
-                        Map.of(restoredBy, restore, "csi.ashlar.io/restored-from", "shop/db"),
-                        Set.of()));
+        catalog.label(
+                "pvc-1", Map.of(restoredBy, restore, "csi.ashlar.io/restored-from", "shop/db"));
         Map<String, String> parameters = claim("1", RestoreSource.ANNOTATION + "=db", "");
         create("1", parameters);
 
@@ -624,8 +596,7 @@ class ClaimsTest {
                 Map.of(ClaimName.RELEASED_LABEL, FakeApiServer.PHASE_TIME),
                 volume("data").labels());
 
-        catalog.submit(
-                new Command.SetLabels("data", Map.of(Restores.CLAIM_LABEL, "shop/db"), Set.of()));
+        catalog.label("data", Map.of(Restores.CLAIM_LABEL, "shop/db"));
         api.volume(Identity.DRIVER, "data", "Bound", "db");
         monitor.check();
         assertEquals(new ClaimName("shop", "db").labels("old"), volume("data").labels());

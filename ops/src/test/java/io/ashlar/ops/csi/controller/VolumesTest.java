@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.controller;
 
+import static io.ashlar.ops.csi.CsiRequests.BLOCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,10 +19,9 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.csi.Cluster;
+import io.ashlar.ops.csi.CsiRequests;
 import io.ashlar.ops.csi.claim.Claims;
 import io.ashlar.ops.csi.claim.Restores;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
 import io.ashlar.ops.csi.message.ControllerCalls.Expand;
 import io.ashlar.ops.csi.message.ControllerCalls.Expanded;
@@ -46,12 +46,6 @@ class VolumesTest {
     /** The empty string stands for no source. */
     private static final List<String> SOURCES =
             List.of("", "data", "log", "data@monday", "data@tuesday", "log@monday");
-
-    private static final Capability BLOCK =
-            new Capability(
-                    Optional.of(new Capability.Block()),
-                    Optional.empty(),
-                    Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
 
     private final FakeCluster cluster = new FakeCluster();
     private final Methods methods = new Methods();
@@ -132,17 +126,9 @@ class VolumesTest {
                         ? new Volume.Source(
                                 Optional.of(new Volume.OfSnapshot(id)), Optional.empty())
                         : new Volume.Source(Optional.empty(), Optional.of(new Volume.OfVolume(id)));
-        methods.call(
-                "csi.v1.Controller/CreateVolume",
-                Messages.encode(
-                        new CreateVolume(
-                                name,
-                                Optional.of(new Volume.Range(1 << 30, 0)),
-                                List.of(BLOCK),
-                                Map.of("mirrors", "1"),
-                                id.isEmpty() ? Optional.empty() : Optional.of(source),
-                                Optional.empty(),
-                                Map.of())));
+        Optional<Volume.Source> content = id.isEmpty() ? Optional.empty() : Optional.of(source);
+        CreateVolume request = CsiRequests.create(name, 1 << 30, Map.of("mirrors", "1"), content);
+        methods.call("csi.v1.Controller/CreateVolume", Messages.encode(request));
     }
 
     /** Plays the coordinators of a {@link MemoryCluster}. */
