@@ -1,13 +1,12 @@
 package io.ashlar.ops.attach;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.CoordinatorChoice;
@@ -103,8 +102,6 @@ class AddressesTest {
     @Test
     void failsWithoutALiveServer() {
         List<ServerRow> dead = List.of(server(2, ServerState.EXPIRED));
-        StorageException refusal =
-                assertThrows(StorageException.class, () -> addresses(Optional.empty(), dead));
-        assertEquals(ErrorCode.UNAVAILABLE, refusal.code());
+        assertFails(ErrorCode.UNAVAILABLE, () -> addresses(Optional.empty(), dead));
     }
 }

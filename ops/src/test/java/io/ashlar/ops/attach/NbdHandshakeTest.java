@@ -1,5 +1,6 @@
 package io.ashlar.ops.attach;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -108,11 +109,7 @@ class NbdHandshakeTest {
                         new Export(100, 1, Optional.of(8L)), // recreated
                         new Export(99, 1, Optional.of(7L)),
                         new Export(99, 1, Optional.empty()))) {
-            StorageException refusal =
-                    assertThrows(
-                            StorageException.class,
-                            () -> seven.afterReconnect(other, server, "db"));
-            assertEquals(ErrorCode.CONFLICT, refusal.code());
+            assertFails(ErrorCode.CONFLICT, () -> seven.afterReconnect(other, server, "db"));
         }
     }
 

@@ -133,17 +133,15 @@ class RelayTest {
         }
     }
 
+    private static Relay withShortTimeout(Path socket, Server server) throws IOException {
+        return Relay.start(socket, TARGET, () -> List.of(server.address()), Duration.ZERO, SHORT);
+    }
+
     @Test
     void closesAConnectionWhoseServerDoesNotReply(@TempDir Path directory) throws IOException {
         Path socket = directory.resolve("nbd");
         try (Server server = new Server(7);
-                Relay _ =
-                        Relay.start(
-                                socket,
-                                TARGET,
-                                () -> List.of(server.address()),
-                                Duration.ZERO,
-                                SHORT);
+                Relay _ = withShortTimeout(socket, server);
                 SocketChannel client = connect(socket)) {
             handshake(client); // sends the client's flags, to which the server does not reply
 
@@ -157,13 +155,7 @@ class RelayTest {
             throws IOException {
         Path socket = directory.resolve("nbd");
         try (Server server = new Server(7);
-                Relay _ =
-                        Relay.start(
-                                socket,
-                                TARGET,
-                                () -> List.of(server.address()),
-                                Duration.ZERO,
-                                SHORT);
+                Relay _ = withShortTimeout(socket, server);
                 SocketChannel client = connect(socket)) {
             byte[] greeting = HexFormat.of().parseHex(Server.GREETING);
 

@@ -1,10 +1,9 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +14,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupKeyTest {
@@ -44,11 +42,6 @@ class BackupKeyTest {
                 model.volumeStore().environment());
     }
 
-    private static void assertRefused(String cause, Executable command) {
-        StorageException failure = assertThrows(StorageException.class, command);
-        assertTrue(String.valueOf(failure.getMessage()).contains(cause), failure.getMessage());
-    }
-
     @Test
     void anyEncodingOfALineIsTheSameKey() throws IOException {
         String expected = key(SECRET).checkValue("db");
@@ -66,16 +59,16 @@ class BackupKeyTest {
 
     @Test
     void aFileWithoutAKeyIsRefused() {
-        assertRefused("is empty", () -> key("\n"));
-        assertRefused("too short", () -> key("secret\n"));
-        assertRefused("has 2 lines", () -> key("# key\n" + SECRET));
+        assertFails("is empty", () -> key("\n"));
+        assertFails("too short", () -> key("secret\n"));
+        assertFails("has 2 lines", () -> key("# key\n" + SECRET));
     }
 
     @Test
     void severalLinesBeginNoStore() throws IOException {
         for (String first : List.of(SECRET, COMMENT, "-----BEGIN ENCRYPTED PRIVATE KEY-----")) {
             Backups backups = with(key(first + "\n" + SECRET + "\n"));
-            assertRefused("has 2 lines", () -> model.create(backups, "monday"));
+            assertFails("has 2 lines", () -> model.create(backups, "monday"));
             assertEquals(List.of(), model.store.names(""));
         }
     }
@@ -87,7 +80,7 @@ class BackupKeyTest {
         assertEquals(
                 List.of(), with(key).verify(with(key).list(Optional.empty())).getFirst().damage());
         assertTrue(key.warnings().getFirst().contains("no secret"));
-        assertRefused("no secret", () -> model.create(with(key), "tuesday"));
+        assertFails("no secret", () -> model.create(with(key), "tuesday"));
     }
 
     /** {@code openssl rand -base64 64} prints two lines. */
@@ -113,8 +106,8 @@ class BackupKeyTest {
                     "this test needs a temporary directory that all users can reach");
         }
         BackupKey exposed = key(secret, "rw-r--r--");
-        assertRefused("world-readable", () -> model.create(with(exposed), "tuesday"));
-        assertRefused("world-readable", () -> with(exposed).prune("db", 1));
+        assertFails("world-readable", () -> model.create(with(exposed), "tuesday"));
+        assertFails("world-readable", () -> with(exposed).prune("db", 1));
         assertEquals(1, with(exposed).list(Optional.empty()).size());
         assertTrue(exposed.warnings().getFirst().contains("chmod 600"));
     }

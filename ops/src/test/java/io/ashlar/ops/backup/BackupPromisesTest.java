@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -24,7 +25,6 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 /** The promises of the backup page, on a store that loses, damages and refuses things. */
 class BackupPromisesTest {
@@ -38,12 +38,6 @@ class BackupPromisesTest {
         model.volume.write(0, 0, 200).write(2, 90, 11);
         model.create("monday");
         model.volume.write(0, 70, 1);
-    }
-
-    private static void assertFails(ErrorCode code, String cause, Executable command) {
-        StorageException failure = assertThrows(StorageException.class, command);
-        assertEquals(code, failure.code(), failure.getMessage());
-        assertTrue(String.valueOf(failure.getMessage()).contains(cause), failure.getMessage());
     }
 
     /** How many blocks of data were sent for a backup. */

@@ -1,45 +1,23 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Feature;
-import io.ashlar.metadata.model.Lease;
-import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.action.BackupStoreAccess;
-import io.ashlar.ops.action.ClusterAccess;
-import io.ashlar.ops.action.backup.BackupRestore;
-import io.ashlar.ops.action.backup.RestoreOptions;
-import io.ashlar.ops.action.rewrite.OverwritePolicy;
-import io.ashlar.ops.action.rewrite.RewriteRequest;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A backup records the logical block size of its volume. */
 class BlockSizeTest {
 
-    private static final VolumePolicy POLICY = new VolumePolicy(1, 1);
-
+    private final MemoryCluster cluster = MemoryCluster.withTwoVolumes();
     private final ModelBackups model = new ModelBackups();
     private final List<Command> submitted = new ArrayList<>();
     private Optional<Integer> blockSize = Optional.empty();
@@ -51,88 +29,31 @@ class BlockSizeTest {
         model.create("monday");
     }
 
-    /** Restores to the volume "db" of a cluster that has no servers. */
-    private StorageException failedRestore(List<VolumeRow> existing) {
-        ClusterAccess cluster =
-                new ClusterAccess() {
-                    @Override
-                    public <A extends Answer> A ask(Query query, Class<A> expected) {
-                        if (query instanceof Query.ShowFeatureLevel) {
-                            return expected.cast(new Answer.Abilities(Feature.latestPeerLevel()));
-                        }
-                        return expected.cast(
-                                query instanceof Query.ListVolumes
-                                        ? new Answer.Volumes(existing)
-                                        : new Answer.Volume(
-                                                new VolumeView(
-                                                        existing.getFirst(),
-                                                        List.of(),
-                                                        Map.of(),
-                                                        Map.of())));
-                    }
-
-                    @Override
-                    public <A extends Answer> A submit(Command command, Class<A> expected) {
-                        submitted.add(command);
-                        throw new StorageException(ErrorCode.NO_SPACE, "there are no servers");
-                    }
-
-                    @Override
-                    public <R> R withClient(Function<MetadataClient, R> work) {
-                        throw new AssertionError("no client is needed");
-                    }
-
-                    @Override
-                    public Optional<TlsFiles> tls() {
-                        return Optional.empty();
-                    }
-                };
-        BackupRestore restore =
-                new BackupRestore(
-                        cluster,
-                        new BackupStoreAccess("/store", Optional.empty()),
-                        model.backups(),
-                        model.find("monday"),
-                        false,
-                        () -> fail("nothing is copied"),
-                        _ -> {},
-                        _ -> {});
-        Optional<OverwritePolicy> overwrite = Optional.of(new OverwritePolicy(true, false));
-        return assertThrows(
-                StorageException.class,
-                () ->
-                        restore.toVolume(
-                                "db",
-                                RewriteRequest.once(),
-                                overwrite,
-                                new RestoreOptions(
-                                        RestoreOptions.Caller.OPERATOR,
-                                        VolumeSettings.of(POLICY),
-                                        Optional.empty(),
-                                        blockSize,
-                                        Map.of())));
+    /** Restores to the volume "db" of a cluster that refuses all commands. */
+    private void restore() {
+        cluster.on(Command.class).refuse(ErrorCode.NO_SPACE, "there is no room");
+        cluster.on(Command.class).before(submitted::add);
+        model.beginRestore(cluster, "monday", "db", blockSize);
     }
 
     @Test
     void theUserCanOverrideIt() {
         blockSize = Optional.of(512);
-        assertEquals(ErrorCode.NO_SPACE, failedRestore(List.of()).code());
+        assertFails(ErrorCode.NO_SPACE, this::restore);
         assertEquals(512, ((Command.CreateVolume) submitted.getFirst()).blockBytes());
     }
 
     @Test
     void aRestoreCreatesAVolumeWithIt() {
-        assertEquals(ErrorCode.NO_SPACE, failedRestore(List.of()).code());
+        assertFails(ErrorCode.NO_SPACE, this::restore);
         assertEquals(4096, ((Command.CreateVolume) submitted.getFirst()).blockBytes());
     }
 
     @Test
     void aRestoreDoesNotOverwriteAVolumeWithAnother() {
-        VolumeRow small =
-                new VolumeRow(
-                        new VolumeId(1), "db", 1L << 30, 1L << 30, List.of(), POLICY, Lease.NEVER);
-        String message = String.valueOf(failedRestore(List.of(small)).getMessage());
-        assertTrue(message.contains("has 512-byte blocks"), message);
+        cluster.createVolume("db");
+
+        assertFails("has 512-byte blocks", this::restore);
     }
 
     @Test

@@ -1,11 +1,10 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,9 +46,7 @@ class DirectoryStoreTest {
             Files.createSymbolicLink(directory.resolve(name), directory.resolve(name));
         }
         for (String prefix : List.of("db/backups/", "db/packs/")) {
-            assertEquals(
-                    ErrorCode.UNAVAILABLE,
-                    assertThrows(StorageException.class, () -> store.list(prefix)).code());
+            assertFails(ErrorCode.UNAVAILABLE, () -> store.list(prefix));
         }
     }
 
@@ -65,8 +62,7 @@ class DirectoryStoreTest {
                         () -> store.read("db/store.json"),
                         () -> store.write("db/packs/a", new byte[1]));
         for (Executable request : requests) {
-            assertEquals(
-                    ErrorCode.UNAVAILABLE, assertThrows(StorageException.class, request).code());
+            assertFails(ErrorCode.UNAVAILABLE, request);
         }
         assertFalse(Files.exists(root));
     }

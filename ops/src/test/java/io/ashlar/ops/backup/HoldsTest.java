@@ -1,10 +1,10 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
@@ -26,7 +26,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 /** Holds on backups. {@link StoreFaultPairsTest} runs them against every other command. */
 class HoldsTest {
@@ -83,12 +82,6 @@ class HoldsTest {
                         store,
                         ModelBackups.ANONYMOUS,
                         warnings));
-    }
-
-    private static void assertFails(ErrorCode code, String cause, Executable command) {
-        StorageException failure = assertThrows(StorageException.class, command);
-        assertEquals(code, failure.code(), failure.getMessage());
-        assertContains(cause, String.valueOf(failure.getMessage()));
     }
 
     private static void assertContains(String part, String text) {

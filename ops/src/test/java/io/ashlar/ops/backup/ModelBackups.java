@@ -2,10 +2,19 @@ package io.ashlar.ops.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.backup.BackupRestore;
+import io.ashlar.ops.action.backup.RestoreOptions;
+import io.ashlar.ops.action.rewrite.OverwritePolicy;
+import io.ashlar.ops.action.rewrite.RewriteRequest;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -108,6 +117,30 @@ final class ModelBackups {
         }
         assertEquals(content(backup.name()), restored.content(), "the content of " + backup.name());
         return true;
+    }
+
+    /** Restores a backup with overwriting allowed. The test fails if it gets as far as the copy. */
+    void beginRestore(
+            ClusterAccess cluster, String name, String volume, Optional<Integer> blockSize) {
+        RestoreOptions options =
+                new RestoreOptions(
+                        RestoreOptions.Caller.OPERATOR,
+                        VolumeSettings.of(new VolumePolicy(1, 1)),
+                        Optional.empty(),
+                        blockSize,
+                        Map.of());
+        BackupRestore restore =
+                new BackupRestore(
+                        cluster,
+                        new BackupStoreAccess("/store", Optional.empty()),
+                        backups(),
+                        find(name),
+                        false,
+                        () -> fail("nothing is copied"),
+                        _ -> {},
+                        _ -> {});
+        Optional<OverwritePolicy> unguarded = Optional.of(new OverwritePolicy(true, false));
+        restore.toVolume(volume, RewriteRequest.once(), unguarded, options);
     }
 
     Map<Long, ByteBuffer> content(String name) {

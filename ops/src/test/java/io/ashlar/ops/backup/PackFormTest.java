@@ -1,12 +1,10 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -28,9 +26,7 @@ class PackFormTest {
     }
 
     private static void damaged(PackForm form, byte[] header, Place place, byte[] sealed) {
-        StorageException e =
-                assertThrows(StorageException.class, () -> form.open(header, place, sealed));
-        assertEquals(ErrorCode.CORRUPT, e.code());
+        assertFails(ErrorCode.CORRUPT, () -> form.open(header, place, sealed));
     }
 
     @ParameterizedTest

@@ -1,22 +1,13 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.ops.action.BackupStoreAccess;
-import io.ashlar.ops.action.backup.BackupRestore;
-import io.ashlar.ops.action.backup.RestoreOptions;
-import io.ashlar.ops.action.rewrite.OverwritePolicy;
-import io.ashlar.ops.action.rewrite.RewriteRequest;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
@@ -88,31 +79,8 @@ class RenamedVolumesTest {
                         catalog.accept(new Command.RenameVolume("log", name, true));
                     }
                 });
-        BackupRestore restore =
-                new BackupRestore(
-                        cluster,
-                        new BackupStoreAccess("/store", Optional.empty()),
-                        model.backups(),
-                        model.find("monday"),
-                        false,
-                        () -> fail("nothing is copied"),
-                        _ -> {},
-                        _ -> {});
-        Optional<OverwritePolicy> unguarded = Optional.of(new OverwritePolicy(true, false));
-
-        StorageException failure =
-                assertThrows(
-                        StorageException.class,
-                        () ->
-                                restore.toVolume(
-                                        name,
-                                        RewriteRequest.once(),
-                                        unguarded,
-                                        RestoreOptions.of(
-                                                RestoreOptions.Caller.OPERATOR,
-                                                VolumeSettings.of(new VolumePolicy(1, 1)),
-                                                Optional.empty())));
-
-        assertEquals(ErrorCode.CONFLICT, failure.code(), failure::getMessage);
+        assertFails(
+                ErrorCode.CONFLICT,
+                () -> model.beginRestore(cluster, "monday", name, Optional.empty()));
     }
 }

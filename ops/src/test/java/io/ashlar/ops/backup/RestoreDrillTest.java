@@ -1,5 +1,7 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
+import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -167,11 +169,8 @@ class RestoreDrillTest {
     @ValueSource(strings = {"", "another secret that is long enough, too"})
     void aWrongKeyFailsAndIsNotDamage(String secret) {
         backUpTwice("a secret that is long enough for a store");
-        StorageException e =
-                assertThrows(
-                        StorageException.class,
-                        () -> drill(new Backups(model.store, key(secret), new PlainCompression())));
-        assertTrue(String.valueOf(e.getMessage()).contains("key"), e::getMessage);
+        assertFails(
+                "key", () -> drill(new Backups(model.store, key(secret), new PlainCompression())));
         assertEquals(List.of(), model.store.names("damaged/"));
     }
 
@@ -201,10 +200,7 @@ class RestoreDrillTest {
                                         1;
                     }
                 };
-        StorageException e = assertThrows(StorageException.class, this::drill);
-        assertTrue(
-                String.valueOf(e.getMessage()).contains("differs from it between the offsets"),
-                e::getMessage);
+        assertFails("differs from it between the offsets", this::drill);
     }
 
     @Test
@@ -213,8 +209,7 @@ class RestoreDrillTest {
         VolumeStore store = model.volumeStore();
         Root newest = Roots.read(store).readable().getLast();
         newest.at(model.list().getFirst().map()).write(store, store.root(newest.name()));
-        StorageException e = assertThrows(StorageException.class, this::drill);
-        assertTrue(String.valueOf(e.getMessage()).contains("but its restore wrote"), e::getMessage);
+        assertFails("but its restore wrote", this::drill);
     }
 
     @Test
@@ -225,8 +220,7 @@ class RestoreDrillTest {
                     throw new StorageException(ErrorCode.IO, "its device has failed");
                 };
         assertEquals(
-                "the temporary volume failed: its device has failed",
-                assertThrows(StorageException.class, this::drill).getMessage());
+                "the temporary volume failed: its device has failed", failureMessage(this::drill));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
@@ -65,10 +65,7 @@ class SharedStoresTest {
     }
 
     private static void assertWriteFails(ObjectStore store, String name) {
-        assertEquals(
-                "no answer",
-                assertThrows(StorageException.class, () -> store.write(name, new byte[0]))
-                        .getMessage());
+        assertEquals("no answer", failureMessage(() -> store.write(name, new byte[0])));
     }
 
     @Test

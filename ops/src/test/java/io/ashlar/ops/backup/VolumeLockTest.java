@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -127,9 +128,7 @@ class VolumeLockTest {
     }
 
     private static void assertHeld(VolumeStore store) {
-        assertEquals(
-                ErrorCode.HELD,
-                assertThrows(StorageException.class, () -> VolumeLock.take(store)).code());
+        assertFails(ErrorCode.HELD, () -> VolumeLock.take(store));
     }
 
     private static VolumeStore as(LockOwner owner, MemoryStore objects, InstantSource clock) {
@@ -155,8 +154,7 @@ class VolumeLockTest {
             first.check();
             objects.advance(Duration.ofMinutes(2));
             VolumeLock.take(fastClock).close();
-            assertEquals(
-                    ErrorCode.CONFLICT, assertThrows(StorageException.class, first::check).code());
+            assertFails(ErrorCode.CONFLICT, first::check);
         }
     }
 
@@ -195,11 +193,7 @@ class VolumeLockTest {
                         ModelBackups.ANONYMOUS,
                         objects,
                         InstantSource.offset(objects, Duration.ofDays(2000)));
-        StorageException refused =
-                assertThrows(StorageException.class, () -> VolumeLock.take(store));
-        assertTrue(
-                String.valueOf(refused.getMessage()).contains("clock says 2031"),
-                refused.getMessage());
+        assertFails("clock says 2031", () -> VolumeLock.take(store));
         assertEquals(List.of(), objects.names(""));
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cluster;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -58,11 +59,6 @@ class AnswersTest {
     @Test
     void doesNotRepeatACommandAfterAnotherRejection() {
         Answer refusal = new Answer.Rejected(ErrorCode.CONFLICT, "the last path");
-        assertEquals(
-                ErrorCode.CONFLICT,
-                assertThrows(
-                                StorageException.class,
-                                () -> submit(NOT_READY, refusal, new Answer.Done()))
-                        .code());
+        assertFails(ErrorCode.CONFLICT, () -> submit(NOT_READY, refusal, new Answer.Done()));
     }
 }

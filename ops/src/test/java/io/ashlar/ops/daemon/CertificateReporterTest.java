@@ -5,17 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.ProblemKind;
-import java.time.Duration;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +20,7 @@ class CertificateReporterTest {
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final Catalog catalog =
-            new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> 1);
+    private final MemoryCluster catalog = new MemoryCluster(() -> 1);
     private long validDays = 10;
     private boolean reachable = true;
     private int attempts;

@@ -7,11 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
 import java.util.Optional;
@@ -38,17 +35,11 @@ class ServerReadinessTest {
     /** Creates a volume whose mirror on this server is out of sync. */
     private void createBehind(String name) {
         VolumeView view = catalog.create(name, 2);
-        catalog.submit(new Command.AcquireLease(view.volume().id(), new Holder(OTHER, 2), false));
-        ExtentRow extent = view.extents().getFirst();
-        catalog.submit(
-                new Command.ChangeMembers(
-                        List.of(
-                                new Command.RemoveMember(
-                                        extent.id(), 1, extent.setVersion(), own(view)))));
+        catalog.markOutOfSync(view, own(view), 2);
     }
 
     private void catchUp(String name) {
-        VolumeView view = Answers.volume(catalog.ask(new Query.ShowVolume(name)));
+        VolumeView view = catalog.volume(name);
         ExtentRow extent = view.extents().getFirst();
         catalog.submit(
                 new Command.ChangeMembers(

@@ -1,6 +1,7 @@
 package io.ashlar.ops.doctor;
 
 import static io.ashlar.ops.testing.MemoryCluster.device;
+import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,8 +9,6 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.file.Files;
@@ -31,19 +30,14 @@ class ClusterCheckTest {
     }
 
     private void server(int number, String version, long used, long free) {
-        DeviceId device = new DeviceId(new UUID(4, number));
+
         catalog.register(
                 number, "server-" + number, "zone", device(number, "/disk" + number, 100 * GIB));
-        catalog.heartbeat(
-                number,
-                new ServerReport(
-                        version,
-                        List.of(),
-                        List.of(new ServerReport.DeviceSpace(device, used, free))));
+        catalog.heartbeat(number, spaceReport(version, number, used, free));
     }
 
     private List<String> found(int closedPort) {
-        Answer.Servers servers = (Answer.Servers) catalog.ask(new Query.ListServers(true));
+        Answer.Servers servers = catalog.servers();
         return ClusterCheck.of(servers, address -> address.port() != closedPort).stream()
                 .map(warning -> warning.kind() + " " + warning.subject())
                 .toList();
@@ -71,7 +65,7 @@ class ClusterCheckTest {
         catalog.submit(
                 new Command.ReportDevice(
                         new ServerId("server-2"), new DeviceId(new UUID(4, 2)), true));
-        catalog.submit(new Command.ExpireServer(new ServerId("server-3"), 3));
+        catalog.expire(3);
         assertEquals(
                 List.of(
                         "disk /disk1 of server-1",

@@ -4,10 +4,6 @@ import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
@@ -30,14 +26,14 @@ class ClusterVersionsTest {
     }
 
     private ClusterVersions withPeers(Map<String, Optional<String>> peers) {
-        return ClusterVersions.of(peers, (Answer.Servers) catalog.ask(new Query.ListServers(true)));
+        return ClusterVersions.of(peers, catalog.servers());
     }
 
     @Test
     void oneVersionIsNoUpgradeAndAServerThatIsDownDoesNotCount() {
         server(1, "0.2.0");
         server(2, "0.1.0");
-        catalog.submit(new Command.ExpireServer(new ServerId("s2"), 2));
+        catalog.expire(2);
 
         ClusterVersions versions = withPeers(Map.of("m1", Optional.of("0.2.0")));
 

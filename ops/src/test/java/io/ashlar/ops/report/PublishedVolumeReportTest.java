@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.ops.action.volume.VolumePublication;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,14 +14,13 @@ import org.junit.jupiter.api.Test;
 class PublishedVolumeReportTest {
 
     private final MemoryCluster catalog = new MemoryCluster(() -> 1_000);
-    private final MetadataRequests metadata = MetadataRequests.over(catalog);
 
     private void runs(int abilities) {
         catalog.heartbeat(1, ServerReport.NONE.withAbilities(abilities));
     }
 
     private VolumeReport show() {
-        return VolumeReport.of(metadata.volume("db")).withEnforcement(catalog);
+        return VolumeReport.of(catalog.volume("db")).withEnforcement(catalog);
     }
 
     @Test
@@ -30,7 +28,7 @@ class PublishedVolumeReportTest {
         catalog.register(1, "s1", "zone", device(1, "/disk", 1L << 40));
         runs(ServerReport.ENCRYPTION);
         catalog.create("db", 1);
-        String export = new VolumePublication(metadata, "db").publish("node:a", true, false);
+        String export = new VolumePublication(catalog, "db").publish("node:a", true, false);
 
         assertEquals(
                 List.of(new VolumeReport.Publication("node:a", export, true)),

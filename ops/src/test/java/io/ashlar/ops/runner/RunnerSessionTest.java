@@ -2,11 +2,9 @@ package io.ashlar.ops.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Metrics;
@@ -16,7 +14,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
-import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.BackupOwner;
@@ -134,13 +131,7 @@ class RunnerSessionTest {
     }
 
     private void schedule(BackupTask.Keep keep, String... volumes) {
-        Command set =
-                new Command.SetJob(
-                        List.of(volumes),
-                        new Recurrence(Period.parse("1h"), 0),
-                        new BackupTask("/backups", "", keep),
-                        0);
-        assertInstanceOf(Answer.Jobs.class, catalog.submit(set));
+        catalog.schedule("1h", new BackupTask("/backups", "", keep), 0, volumes);
     }
 
     private void startRun() {
@@ -155,6 +146,11 @@ class RunnerSessionTest {
         assertFalse(catalog.job().state().running());
         assertEquals(List.of(), catalog.snapshots());
         return catalog.job().state();
+    }
+
+    private JobState completeRun() throws InterruptedException {
+        startRun();
+        return finishRun();
     }
 
     private void failAt(String call) {
@@ -184,8 +180,7 @@ class RunnerSessionTest {
     @Test
     void savesEachVolumeThenExportsTheTablesThenPrunes() throws Exception {
         schedule(THREE, "data", "log");
-        startRun();
-        assertEquals("", finishRun().failure());
+        assertEquals("", completeRun().failure());
         assertEquals(List.of("save data", "save log", "tables", "prune 3", "close"), calls);
         assertEquals(
                 2,
@@ -197,8 +192,7 @@ class RunnerSessionTest {
     @Test
     void prunesNothingWithoutARetention() throws Exception {
         schedule(BackupTask.Keep.ALL, "data");
-        startRun();
-        finishRun();
+        completeRun();
         assertEquals(List.of("save data", "tables", "close"), calls);
     }
 
@@ -206,8 +200,7 @@ class RunnerSessionTest {
     void aFailedVolumeDoesNotStopTheOthersAndNothingIsPruned() throws Exception {
         schedule(THREE, "data", "log");
         failAt("save data");
-        startRun();
-        JobState state = finishRun();
+        JobState state = completeRun();
         assertEquals("volume 'data': the store is full", state.failure());
         assertEquals(1, state.failures());
         assertEquals(List.of("save data", "save log", "tables", "close"), calls);
@@ -218,11 +211,9 @@ class RunnerSessionTest {
         schedule(THREE, "data", "log");
         for (int run = 0; run < 2; run++) {
             failAt("save log");
-            startRun();
-            finishRun();
+            completeRun();
         }
-        startRun();
-        assertEquals("", finishRun().failure());
+        assertEquals("", completeRun().failure());
         assertEquals(
                 List.of("save data", "save log", "save log", "save log", "save data"),
                 calls.stream().filter(call -> call.startsWith("save")).toList());
@@ -231,17 +222,14 @@ class RunnerSessionTest {
     @Test
     void retriesAddNoBackupsIfTheFailingVolumeHasOneFromThisPeriod() throws Exception {
         schedule(THREE, "data", "log");
-        startRun();
-        finishRun();
+        completeRun();
         calls.clear();
         for (int run = 0; run < 3; run++) {
             catalog.pass(Duration.ofSeconds(1));
             failAt("save log");
-            startRun();
-            finishRun();
+            completeRun();
         }
-        startRun();
-        assertEquals("", finishRun().failure());
+        assertEquals("", completeRun().failure());
         assertEquals(
                 List.of("save data", "save log", "save log", "save log", "save log", "save data"),
                 calls.stream().filter(call -> call.startsWith("save")).toList());
@@ -252,8 +240,7 @@ class RunnerSessionTest {
         schedule(THREE, "data");
         for (String call : List.of("save data", "list data")) {
             failAt(call);
-            startRun();
-            assertEquals("the store is full", finishRun().failure());
+            assertEquals("the store is full", completeRun().failure());
         }
         assertEquals(List.of("save data", "close", "close"), calls);
     }
@@ -266,8 +253,7 @@ class RunnerSessionTest {
         schedule(THREE, "data", "log", "c", "d");
         for (int run = 0; run < 2; run++) {
             Stream.of("data", "log", "c").forEach(name -> failAt("save " + name));
-            startRun();
-            finishRun();
+            completeRun();
         }
         assertEquals(Set.of("d"), stored.keySet());
     }
@@ -293,18 +279,15 @@ class RunnerSessionTest {
                 () -> {
                     throw new OutOfMemoryError("planted");
                 });
-        startRun();
-        assertEquals("java.lang.OutOfMemoryError: planted", finishRun().failure());
-        startRun();
-        assertEquals("", finishRun().failure());
+        assertEquals("java.lang.OutOfMemoryError: planted", completeRun().failure());
+        assertEquals("", completeRun().failure());
     }
 
     @Test
     void aFailedExportIsReportedAndTheBackupCounts() throws Exception {
         schedule(THREE, "data");
         failAt("tables");
-        startRun();
-        JobState state = finishRun();
+        JobState state = completeRun();
         assertEquals("the mapping tables were not exported: the store is full", state.failure());
         assertEquals(0, state.failures());
         assertTrue(calls.contains("prune 3"));
@@ -314,8 +297,7 @@ class RunnerSessionTest {
     void aRetentionThatWasRaisedDuringTheRunApplies() throws Exception {
         schedule(THREE, "data");
         during.put("save data", () -> schedule(new BackupTask.Keep(30, 0, 0, 0, 0), "data"));
-        startRun();
-        finishRun();
+        completeRun();
         assertEquals(List.of("save data", "tables", "prune 30", "close"), calls);
     }
 
@@ -347,8 +329,7 @@ class RunnerSessionTest {
         assertEquals(List.of("save data", "interrupted false", "close"), calls);
         assertTrue(catalog.job().state().runningIn(2));
         assertEquals(1, catalog.snapshots().size());
-        assertEquals(
-                2, ((Answer.Jobs) catalog.ask(new Query.ListJobs(List.of()))).runners().size());
+        assertEquals(2, jobs().runners().size());
     }
 
     @Test
@@ -357,9 +338,7 @@ class RunnerSessionTest {
         Semaphore release = startBlockedRun();
         catalog.submit(new Command.RemoveJob(catalog.job().id()));
         schedule(THREE, "log");
-        startRun();
-
-        assertEquals("", finishRun().failure());
+        assertEquals("", completeRun().failure());
         assertFalse(session.reading(0).busy());
         assertEquals(1, session.reading(0).cancelledRuns());
         calls.clear();
@@ -468,8 +447,7 @@ class RunnerSessionTest {
                 catalog.job().state().failure());
         releases.forEach(Semaphore::release);
         ended.acquire(releases.size());
-        startRun();
-        assertEquals("", finishRun().failure());
+        assertEquals("", completeRun().failure());
     }
 
     @Test
@@ -512,8 +490,7 @@ class RunnerSessionTest {
     void backupsAreTheOperatorsOnceTheirScheduleIsProtected() throws Exception {
         schedule(THREE, "data", "log");
         during.put("save data", () -> catalog.submit(new Command.ProtectJob(catalog.job().id())));
-        startRun();
-        assertEquals("", finishRun().failure());
+        assertEquals("", completeRun().failure());
         assertEquals(List.of(BackupOwner.UNKNOWN, BackupOwner.OPERATOR), owners);
     }
 }

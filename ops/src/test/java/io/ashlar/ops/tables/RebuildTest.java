@@ -1,5 +1,6 @@
 package io.ashlar.ops.tables;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -114,9 +115,7 @@ class RebuildTest {
     }
 
     private static void refused(ErrorCode code, String names, List<ServerWords> servers) {
-        StorageException e = assertThrows(StorageException.class, () -> Rebuild.of(servers, NONE));
-        assertEquals(code, e.code());
-        assertTrue(String.valueOf(e.getMessage()).contains(names), e.toString());
+        assertFails(code, names, () -> Rebuild.of(servers, NONE));
     }
 
     @Test

@@ -1,12 +1,11 @@
 package io.ashlar.ops.tables;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.metadata.model.TableRow;
@@ -100,8 +99,7 @@ class SurveyTest {
         Survey.write(file, words);
         assertEquals(words, Survey.read(file));
         Files.writeString(file, Files.readString(file).replace("1234567", "1234568"));
-        StorageException e = assertThrows(StorageException.class, () -> Survey.read(file));
-        assertEquals(ErrorCode.CORRUPT, e.code());
+        assertFails(ErrorCode.CORRUPT, () -> Survey.read(file));
     }
 
     @Test
@@ -111,8 +109,7 @@ class SurveyTest {
         Survey.write(file, WORDS, compressed);
         assertEquals(compressed, CompressedVolumes.in(List.of(file, file)));
         Files.writeString(file, Files.readString(file).replace("1234567", "1234568"));
-        StorageException e = assertThrows(StorageException.class, () -> Survey.read(file));
-        assertEquals(ErrorCode.CORRUPT, e.code());
+        assertFails(ErrorCode.CORRUPT, () -> Survey.read(file));
     }
 
     @Test
@@ -120,8 +117,7 @@ class SurveyTest {
         Path file = directory.resolve("a.json");
         Survey.write(file, WORDS);
         Files.writeString(file, Files.readString(file).replace("77000", "78000"));
-        StorageException e = assertThrows(StorageException.class, () -> Survey.read(file));
-        assertEquals(ErrorCode.CORRUPT, e.code());
+        assertFails(ErrorCode.CORRUPT, () -> Survey.read(file));
     }
 
     @Test

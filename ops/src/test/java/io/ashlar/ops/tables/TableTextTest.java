@@ -1,5 +1,6 @@
 package io.ashlar.ops.tables;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -99,8 +100,7 @@ class TableTextTest {
     void aTextThatWasChangedIsRefused() throws IOException {
         String whole = Files.readString(file);
         Files.writeString(file, whole.replaceFirst("\"set_version\":", "\"set_version\":1"), UTF_8);
-        StorageException e = assertThrows(StorageException.class, this::read);
-        assertTrue(String.valueOf(e.getMessage()).contains("checksum"), e.toString());
+        assertFails("checksum", this::read);
 
         Files.writeString(file, whole + "{}\n", UTF_8);
         assertThrows(StorageException.class, this::read);
@@ -109,7 +109,6 @@ class TableTextTest {
     @Test
     void rejectsAFileThatIsNotAnExport() throws IOException {
         Files.writeString(file, "{\"volumes\":[]}\n", UTF_8);
-        StorageException e = assertThrows(StorageException.class, this::read);
-        assertTrue(String.valueOf(e.getMessage()).contains("holds no tables"), e.toString());
+        assertFails("holds no tables", this::read);
     }
 }

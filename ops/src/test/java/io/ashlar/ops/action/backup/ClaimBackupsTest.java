@@ -1,11 +1,10 @@
 package io.ashlar.ops.action.backup;
 
+import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.LabelledBackup;
 import io.ashlar.ops.backup.SampleBackups;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 class ClaimBackupsTest {
 
@@ -40,10 +38,6 @@ class ClaimBackupsTest {
         return backup;
     }
 
-    private static String refusal(Executable call) {
-        return String.valueOf(assertThrows(StorageException.class, call).getMessage());
-    }
-
     @Test
     void theNewestBackupOfAVolumeDoesNotDependOnClocks() {
         add(DB, 1, "first", 200, false);
@@ -56,16 +50,19 @@ class ClaimBackupsTest {
         Backup own = add(DB, 1, "monday", 1, false);
         add(FOREIGN, 1, "secret", 2, false);
         assertEquals(own, backups.newest(DB));
-        assertTrue(refusal(() -> backups.named(DB, "secret")).endsWith("its newest are monday"));
-        refusal(() -> backups.named(DB, "pvc-1@secret"));
-        assertFalse(refusal(() -> backups.newest(new ClaimName("shop", "x"))).contains("bank"));
+        assertTrue(
+                failureMessage(() -> backups.named(DB, "secret"))
+                        .endsWith("its newest are monday"));
+        failureMessage(() -> backups.named(DB, "pvc-1@secret"));
+        assertFalse(
+                failureMessage(() -> backups.newest(new ClaimName("shop", "x"))).contains("bank"));
     }
 
     @Test
     void theBackupOfAClaimThatWasCreatedAgainEmptyIsNotChosenSilently() {
         Backup data = add(DB, 1, "monday", 1, false);
         add(DB, 2, "tuesday", 2, false);
-        assertTrue(refusal(() -> backups.newest(DB)).endsWith("are tuesday, monday"));
+        assertTrue(failureMessage(() -> backups.newest(DB)).endsWith("are tuesday, monday"));
         assertEquals(data, backups.named(DB, "monday"));
 
         Backup afterRestore = add(DB, 3, "wednesday", 3, true);
@@ -93,7 +90,8 @@ class ClaimBackupsTest {
         add(DB, 2, "wednesday", 3, true);
 
         assertTrue(
-                refusal(() -> backups.newest(DB)).endsWith("are pvc-2@wednesday, pvc-1@tuesday"));
+                failureMessage(() -> backups.newest(DB))
+                        .endsWith("are pvc-2@wednesday, pvc-1@tuesday"));
     }
 
     @Test
@@ -101,7 +99,7 @@ class ClaimBackupsTest {
         add(DB, 1, "late", 2, true);
         add(DB, 2, "early", 1, true);
 
-        assertTrue(refusal(() -> backups.newest(DB)).contains("several volumes"));
+        assertTrue(failureMessage(() -> backups.newest(DB)).contains("several volumes"));
     }
 
     @Test
@@ -124,7 +122,7 @@ class ClaimBackupsTest {
         assertEquals(older, backups.newest(DB));
 
         damaged.add("pvc-2");
-        assertTrue(refusal(() -> backups.newest(DB)).endsWith("readable one is monday"));
+        assertTrue(failureMessage(() -> backups.newest(DB)).endsWith("readable one is monday"));
         assertEquals(older, backups.named(DB, "monday"));
     }
 
@@ -133,7 +131,8 @@ class ClaimBackupsTest {
         add(DB, 1, "manual", 1, false);
         Backup second = add(DB, 2, "manual", 2, true);
         assertTrue(
-                refusal(() -> backups.named(DB, "manual")).endsWith("pvc-1@manual, pvc-2@manual"));
+                failureMessage(() -> backups.named(DB, "manual"))
+                        .endsWith("pvc-1@manual, pvc-2@manual"));
         assertEquals(second, backups.named(DB, "pvc-2@manual"));
     }
 

@@ -1,17 +1,14 @@
 package io.ashlar.ops.action.backup;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.Period;
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DeviceClass;
@@ -24,16 +21,13 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
-import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.backup.RestoreOptions.Caller;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DiskIdentities;
-import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
@@ -43,14 +37,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a restored volume or a clone gets from its original, with an in-memory metadata group. */
-class InheritanceTest implements ClusterAccess {
+class InheritanceTest {
 
     private static final Recurrence DAILY = new Recurrence(Period.parse("1d"), 7200);
     private static final Map<String, String> GOLD = Map.of("tier", "gold");
@@ -66,25 +58,6 @@ class InheritanceTest implements ClusterAccess {
     private List<AppliedSchedule> schedules = List.of(SNAPSHOTS, BACKUPS);
     private RestoreOptions options =
             RestoreOptions.of(Caller.OPERATOR, VolumeSettings.NONE, Optional.empty());
-    private Predicate<Command> lost = _ -> false;
-
-    @Override
-    public <R> R withClient(Function<MetadataClient, R> work) {
-        return work.apply(catalog);
-    }
-
-    @Override
-    public <A extends Answer> A submit(Command command, Class<A> expected) {
-        if (lost.test(command)) {
-            throw new StorageException(ErrorCode.UNAVAILABLE, "no answer");
-        }
-        return ClusterAccess.super.submit(command, expected);
-    }
-
-    @Override
-    public Optional<TlsFiles> tls() {
-        return Optional.empty();
-    }
 
     private static ScheduleSettings backupsTo(String store) {
         return ScheduleSettings.ofBackups(
@@ -94,17 +67,13 @@ class InheritanceTest implements ClusterAccess {
     }
 
     private Backup backupOfDeleted(String name) {
-        VolumeId id =
-                new VolumeCreation(MetadataRequests.over(catalog))
-                        .create(name, 1 << 20, 0, new VolumePolicy(1, 1))
-                        .volume()
-                        .id();
+        VolumeId id = catalog.create(name, 1).volume().id();
         catalog.submit(new Command.DeleteVolume(name, true));
         return backupOf(name, id.value());
     }
 
     private Backup backupOf(String volume, long id) {
-        return SampleBackups.describe(clusterId().toString(), volume, id, "monday", 0);
+        return SampleBackups.describe(catalog.clusterId().toString(), volume, id, "monday", 0);
     }
 
     private Backups.Original saved() {
@@ -122,22 +91,22 @@ class InheritanceTest implements ClusterAccess {
     }
 
     private DiskIdentity identity() {
-        return new DiskIdentity(clusterId(), new VolumeId(backup.volumeId()));
+        return new DiskIdentity(catalog.clusterId(), new VolumeId(backup.volumeId()));
     }
 
     private VolumeRow restore(String name) {
         VolumeRow empty =
-                new RestoredVolumeCreation(this, backup, saved(), options, warnings::add)
+                new RestoredVolumeCreation(catalog, backup, saved(), options, warnings::add)
                         .run(name, backup.size());
         assertEquals(options.labels(), empty.labels(), "no selector may match the empty volume");
         assertEquals(VolumeLimits.NONE, empty.policy().limits());
         inheritance().complete(empty);
-        return volume(name).volume();
+        return catalog.volume(name).volume();
     }
 
     private Inheritance inheritance() {
         return new Inheritance(
-                this,
+                catalog,
                 new BackupStoreAccess("/store/", Optional.empty()),
                 backup,
                 saved(),
@@ -162,23 +131,23 @@ class InheritanceTest implements ClusterAccess {
 
         assertEquals(GOLD, restored.labels());
         assertEquals(policy, restored.policy());
-        assertEquals(Optional.of(identity()), new DiskIdentities(this).adopted(restored.id()));
-        assertTrue(VolumeDeletion.isProtected(this, restored.id()));
+        assertEquals(Optional.of(identity()), new DiskIdentities(catalog).adopted(restored.id()));
+        assertTrue(VolumeDeletion.isProtected(catalog, restored.id()));
         assertEquals(2 << 20, restored.extentBytes());
-        assertEquals(schedules, schedulesOf(restored.id()));
+        assertEquals(schedules, catalog.schedulesOf(restored.id()));
         assertWarnings();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"data", "its-former-name"})
     void aCopyNextToItsOriginalGetsOnlyTheSettings(String savedAs) {
-        backup = backupOf(savedAs, volume("data").volume().id().value());
+        backup = backupOf(savedAs, catalog.volume("data").volume().id().value());
 
         VolumeRow copy = restore("copy");
 
         assertEquals(policy, copy.policy());
         assertEquals(Map.of(), copy.labels());
-        assertEquals(List.of(), schedulesOf(copy.id()));
+        assertEquals(List.of(), catalog.schedulesOf(copy.id()));
         assertWarnings(
                 "ashlar volume label copy tier=gold",
                 "ashlar snapshot schedule copy --every 1d --at 02:00 --keep 5",
@@ -190,7 +159,7 @@ class InheritanceTest implements ClusterAccess {
     void aTenantDoesNotSetAnAdministratorsSchedule() {
         options = RestoreOptions.of(Caller.TENANT, VolumeSettings.NONE, Optional.empty());
 
-        assertEquals(List.of(SNAPSHOTS), schedulesOf(restore("db").id()));
+        assertEquals(List.of(SNAPSHOTS), catalog.schedulesOf(restore("db").id()));
         assertWarnings("only an administrator");
     }
 
@@ -208,7 +177,7 @@ class InheritanceTest implements ClusterAccess {
 
             assertEquals(claim.equals("db"), restored.labels().containsKey("tier"));
             assertEquals(new VolumePolicy(1, 1), restored.policy());
-            assertEquals(List.of(), schedulesOf(restored.id()));
+            assertEquals(List.of(), catalog.schedulesOf(restored.id()));
         }
     }
 
@@ -224,27 +193,30 @@ class InheritanceTest implements ClusterAccess {
                         new AppliedSchedule(backupsTo("/selected"), true, false, false),
                         new AppliedSchedule(backupsTo("/gone"), true, false, false));
 
-        assertTrue(schedulesOf(restore("db").id()).stream().allMatch(AppliedSchedule::derived));
+        assertTrue(
+                catalog.schedulesOf(restore("db").id()).stream()
+                        .allMatch(AppliedSchedule::derived));
         assertWarnings("another cluster's", "another store", "other volumes", "no such selector");
     }
 
     @Test
     void aFailedStepIsNamedAndARepetitionCompletesIt() {
-        lost = command -> !(command instanceof Command.CreateVolume);
+        var outage = catalog.on(Command.class).skipping(1).loseRequest(); // after the creation
         VolumeRow restored = restore("db");
         assertWarnings(
                 "the labels",
                 "a snapshot schedule",
+                "a backup schedule",
                 "NVMe UUID",
                 "--iops 500",
                 "volume set db --delete-protection=true");
 
-        lost = _ -> false;
+        outage.end();
         inheritance().complete(restored);
 
         assertWarnings();
-        assertEquals(GOLD, volume("db").volume().labels());
-        assertEquals(Set.copyOf(schedules), Set.copyOf(schedulesOf(restored.id())));
+        assertEquals(GOLD, catalog.volume("db").volume().labels());
+        assertEquals(Set.copyOf(schedules), Set.copyOf(catalog.schedulesOf(restored.id())));
     }
 
     @Test
@@ -259,9 +231,7 @@ class InheritanceTest implements ClusterAccess {
                         Caller.OPERATOR,
                         VolumeSettings.NONE.with(VolumeSetting.DEVICE_CLASS, "tape"),
                         Optional.empty());
-        assertEquals(
-                ErrorCode.UNPLACEABLE,
-                assertThrows(StorageException.class, () -> restore("other")).code());
+        assertFails(ErrorCode.UNPLACEABLE, () -> restore("other"));
     }
 
     @Test
@@ -278,7 +248,7 @@ class InheritanceTest implements ClusterAccess {
                         .mirrors());
 
         RestoredVolumeCreation creation =
-                new RestoredVolumeCreation(this, backup, saved(), options, warnings::add);
+                new RestoredVolumeCreation(catalog, backup, saved(), options, warnings::add);
         for (int mirrors : List.of(4, 3)) {
             assertEquals(mirrors, creation.run("b" + mirrors, backup.size()).policy().mirrors());
             assertEquals(
@@ -290,17 +260,18 @@ class InheritanceTest implements ClusterAccess {
 
     @Test
     void anotherVolumeThatIsOverwrittenKeepsItsOwn() {
-        inheritance().compare(volume("data").volume());
+        inheritance().compare(catalog.volume("data").volume());
 
-        assertEquals(Map.of(), volume("data").volume().labels());
+        assertEquals(Map.of(), catalog.volume("data").volume().labels());
         assertWarnings("the labels", "a snapshot schedule", "a backup schedule");
     }
 
     @Test
     void aCloneNamesWhatItsParentHas() {
-        assertEquals(List.of(), CopyWarnings.ofClone(this, volume("data").volume(), "clone"));
+        assertEquals(
+                List.of(), CopyWarnings.ofClone(catalog, catalog.volume("data").volume(), "clone"));
 
-        warnings.addAll(CopyWarnings.ofClone(this, restore("db"), "clone"));
+        warnings.addAll(CopyWarnings.ofClone(catalog, restore("db"), "clone"));
 
         assertWarnings("label clone tier=gold", "snapshot schedule clone", "backup schedule clone");
     }

@@ -1,19 +1,16 @@
 package io.ashlar.ops.action.server;
 
 import static io.ashlar.ops.testing.MemoryCluster.device;
+import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.testing.MemoryCluster;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -36,7 +33,7 @@ class FreeCapacityTest {
     }
 
     private FreeCapacity free(VolumePolicy policy) {
-        return FreeCapacity.of((Answer.Servers) catalog.ask(new Query.ListServers(true)), policy);
+        return FreeCapacity.of(catalog.servers(), policy);
     }
 
     @Test
@@ -58,15 +55,12 @@ class FreeCapacityTest {
     @Test
     void onlyTheUsableSpaceOfADeviceCounts() {
         server("a", 100);
-        var space = new ServerReport.DeviceSpace(new DeviceId(new UUID(4, 1)), GIB, 74 * GIB);
-        catalog.heartbeat(1, new ServerReport("1", List.of(), List.of(space)));
+        catalog.heartbeat(1, spaceReport("1", 1, GIB, 74 * GIB));
         catalog.submit(create("thin", 50 * GIB, 1));
         assertEquals(25 * GIB, free(new VolumePolicy(1, 1)).availableBytes());
         assertEquals(
                 Optional.of(74 * GIB),
-                FreeCapacity.writableBytes(
-                        (Answer.Servers) catalog.ask(new Query.ListServers(true)),
-                        new VolumePolicy(1, 1)));
+                FreeCapacity.writableBytes(catalog.servers(), new VolumePolicy(1, 1)));
     }
 
     @Test
@@ -74,7 +68,7 @@ class FreeCapacityTest {
         server("a", 1);
         server("b", 2);
         server("c", 4);
-        catalog.submit(new Command.ExpireServer(new ServerId("s2"), 2));
+        catalog.expire(2);
         catalog.submit(new Command.DrainServer(new ServerId("s3"), true));
         assertEquals(new FreeCapacity(GIB, 10 * GIB), free(new VolumePolicy(1, 1)));
     }

@@ -1,15 +1,12 @@
 package io.ashlar.ops.action.volume;
 
+import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,16 +17,13 @@ class BlockedCopiesTest {
     @Test
     void aStalledCopyEndsOnlyTheWaitsForItsVolume() {
         MemoryCluster cluster = MemoryCluster.withMarkup();
-        cluster.create("db", 1);
-        cluster.create("other", 1);
-        MetadataRequests metadata = MetadataRequests.over(cluster);
-        VolumeView db = metadata.volume("db");
-        VolumeView other = metadata.volume("other");
-        Answer.Servers real = metadata.ask(new Query.ListServers(true), Answer.Servers.class);
+        VolumeView db = cluster.create("db", 1);
+        VolumeView other = cluster.create("other", 1);
+        Answer.Servers real = cluster.servers();
         Problem problem = ProblemKind.COPY_STALLED.of("db", "it has stalled");
         BlockedCopies blocked =
                 new BlockedCopies(
-                        metadata,
+                        cluster,
                         new Answer.Servers(
                                 real.servers(),
                                 real.devices(),
@@ -44,8 +38,7 @@ class BlockedCopiesTest {
                         () -> blocked.checkVolume(db),
                         () -> blocked.checkResyncs(db.locations()::containsValue));
         for (Executable wait : waits) {
-            assertEquals(
-                    problem.message(), assertThrows(StorageException.class, wait).getMessage());
+            assertEquals(problem.message(), failureMessage(wait));
         }
     }
 }

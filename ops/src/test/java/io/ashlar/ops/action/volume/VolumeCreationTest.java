@@ -1,26 +1,19 @@
 package io.ashlar.ops.action.volume;
 
+import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Feature;
-import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -29,50 +22,22 @@ class VolumeCreationTest {
     private static final VolumePolicy PLAIN = new VolumePolicy(3, 1);
     private static final VolumePolicy TWO_COPIES = PLAIN.withMinCopies(2);
 
-    /** A group that ignores the rules for mirrors, and the block size. */
-    private static final class OldGroup implements MetadataRequests {
-        final List<Class<?>> requests = new ArrayList<>();
-        private final Answer level;
-
-        OldGroup(Answer level) {
-            this.level = level;
-        }
-
-        @Override
-        public <A extends Answer> A ask(Query query, Class<A> expected) {
-            requests.add(query.getClass());
-            return Answers.expect(level, expected);
-        }
-
-        @Override
-        public <A extends Answer> A submit(Command command, Class<A> expected) {
-            requests.add(command.getClass());
-            VolumeRow row =
-                    new VolumeRow(
-                            new VolumeId(1),
-                            "db",
-                            1 << 20,
-                            1 << 20,
-                            List.of(new ExtentId(1)),
-                            PLAIN,
-                            Lease.NEVER);
-            return expected.cast(
-                    command instanceof Command.DeleteVolume
-                            ? new Answer.Done()
-                            : new Answer.Volume(
-                                    new VolumeView(
-                                            row, List.of(), Map.of(), Map.of(), List.of(),
-                                            List.of(), false)));
-        }
+    /** Returns a group that ignores the rules for mirrors, and the block size. */
+    private static FaultyClient oldGroup(Answer level, List<Class<?>> requests) {
+        Answer plain = new Answer.Volume(MemoryCluster.takingSnapshots().create("db", 3));
+        FaultyClient group = new FaultyClient();
+        group.on(Query.class).answer(_ -> level);
+        group.on(Command.class).answer(_ -> plain);
+        group.on(Command.DeleteVolume.class).answer(_ -> new Answer.Done());
+        group.on(Object.class).before(request -> requests.add(request.getClass()));
+        return group;
     }
 
     private static List<Class<?>> refused(Answer level, Consumer<VolumeCreation> creation) {
-        OldGroup group = new OldGroup(level);
-        StorageException e =
-                assertThrows(
-                        StorageException.class, () -> creation.accept(new VolumeCreation(group)));
-        assertEquals(ErrorCode.WRONG_VERSION, e.code());
-        return group.requests;
+        List<Class<?>> requests = new ArrayList<>();
+        FaultyClient group = oldGroup(level, requests);
+        assertFails(ErrorCode.WRONG_VERSION, () -> creation.accept(new VolumeCreation(group)));
+        return requests;
     }
 
     @Test
@@ -106,10 +71,11 @@ class VolumeCreationTest {
 
     @Test
     void aPlainVolumeCostsNoQuery() {
-        OldGroup group = new OldGroup(new Answer.Abilities(Feature.BATCHES.peerLevel()));
+        List<Class<?>> requests = new ArrayList<>();
+        FaultyClient group = oldGroup(new Answer.Abilities(Feature.BATCHES.peerLevel()), requests);
 
         var _ = new VolumeCreation(group).create("db", 1 << 20, 0, PLAIN);
 
-        assertEquals(List.of(Command.CreateVolume.class), group.requests);
+        assertEquals(List.of(Command.CreateVolume.class), requests);
     }
 }

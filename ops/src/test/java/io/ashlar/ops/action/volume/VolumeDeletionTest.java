@@ -1,5 +1,7 @@
 package io.ashlar.ops.action.volume;
 
+import static io.ashlar.ops.testing.SampleRewrites.ID;
+import static io.ashlar.ops.testing.SampleRewrites.restoreFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.error.ErrorCode;
@@ -8,16 +10,14 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.model.RewriteProgress;
-import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.ops.action.rewrite.RestoreHolds;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.HangingFile;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.cli.CommandRunner;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
+import io.ashlar.ops.testing.SampleRewrites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 class VolumeDeletionTest {
 
     private static final Answer IN_USE = new Answer.Rejected(ErrorCode.IN_USE, "by server-1");
-
-    private static final UUID ID = new UUID(7, 7);
 
     private final FaultyClient group = new FaultyClient();
     private int pauses;
@@ -71,26 +68,13 @@ class VolumeDeletionTest {
         assertEquals(0, pauses);
     }
 
-    private static RewriteSource restoreFrom(Path store, String keyFile) {
-        return new RewriteSource(
-                RewriteSource.Kind.RESTORE, "db@monday", "1", 0, store.toString(), keyFile, false);
-    }
-
     /** Returns a cluster whose volume "v" has a restore that holds a backup in the store. */
     private static MemoryCluster restoring(Path store) {
         MemoryCluster cluster = MemoryCluster.withMarkup();
-        cluster.create("v", 1);
-        VolumeId volume = MetadataRequests.over(cluster).volume("v").volume().id();
-        RewriteRow row =
-                RewriteRow.of(
-                        volume,
-                        ID,
-                        restoreFrom(store, ""),
-                        "until",
-                        RewriteProgress.Undo.SNAPSHOT,
-                        ID,
-                        "a test");
-        cluster.submit(new Command.StartRewrite(row, 0, false));
+        VolumeId volume = cluster.create("v", 1).volume().id();
+        cluster.submit(
+                SampleRewrites.start(
+                        volume, restoreFrom(store, ""), RewriteProgress.Undo.SNAPSHOT));
         try (Backups backups = SampleBackups.create(store, "monday")) {
             backups.hold(backups.find("db", Optional.of("monday")), ID, "a test").close();
         }
@@ -124,7 +108,7 @@ class VolumeDeletionTest {
 
         new VolumeDeletion(cluster).run(new DeleteVolume("v", true), warnings::add);
 
-        assertEquals(Optional.empty(), MetadataRequests.over(cluster).findVolume("v"));
+        assertEquals(Optional.empty(), cluster.findVolume("v"));
         Files.move(unmounted, store);
         assertEquals(1, holds(store));
         String advice = warnings.getFirst().replaceAll(".*run 'ashlar (.*)'", "$1");
