@@ -3,14 +3,13 @@ package io.ashlar.ops.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.time.Durations;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
-import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.ops.backup.SampleBackups;
+import io.ashlar.ops.testing.SampleRewrites;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,20 +72,38 @@ class WaitOptionsTest extends OnFakeSite {
     void aRefusedUndoIsNotReportedAsBegun(Undo undo, int code, @TempDir Path directory) {
         site.coordinator.paused = false;
         ashlar("volume protect db");
-        RewriteSource source =
-                new RewriteSource(RewriteSource.Kind.IMPORT, "/db.img", "1", 0, "", "", false);
-        UUID id = UUID.randomUUID();
-        RewriteRow row =
-                RewriteRow.of(site.view("db").volume().id(), id, source, "old", undo, id, "a test");
-        site.accept(new Command.StartRewrite(row, 0, false));
+        VolumeId db = site.view("db").volume().id();
+        site.accept(SampleRewrites.start(db, SampleRewrites.IMPORT, undo));
+        assertEquals(code == 0, beginsWork(directory, code, "rewrite undo db --force"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, restore db --to-file DIR/image",
+        "1, restore db@sunday --to-file DIR/image",
+        "1, restore db",
+        "0, verify db",
+        "1, verify other",
+        "1, create other"
+    })
+    void onlyAnAcceptedBackupCommandIsReportedAsBegun(
+            int code, String words, @TempDir Path store, @TempDir Path directory) {
+        SampleBackups.create(store, "monday").close();
+        String line = "backup " + words.replace("DIR", directory.toString()) + " --store " + store;
+
+        assertEquals(code == 0, beginsWork(directory, code, line));
+    }
+
+    /** Runs a line as the background process does, and returns whether it releases its caller. */
+    private boolean beginsWork(Path directory, int code, String line) {
         Path marker = directory.resolve("started");
         System.setProperty("ashlar.background.marker", marker.toString());
         try {
-            ashlar(code, "rewrite undo db --force --no-wait");
+            ashlar(code, line + " --no-wait");
         } finally {
             System.clearProperty("ashlar.background.marker");
         }
-        assertEquals(code == 0, Files.exists(marker));
+        return Files.exists(marker);
     }
 
     @ParameterizedTest
