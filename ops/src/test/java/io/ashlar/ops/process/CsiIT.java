@@ -82,8 +82,10 @@ class CsiIT {
             Files.writeString(pod.resolve("deleted"), "deleted\n".repeat(1 << 20));
             Program.run(LIMIT, "sync", "--file-system", pod.toString());
             Files.delete(pod.resolve("deleted"));
-            Program.run(LIMIT, "sync", "--file-system", pod.toString());
-            // The trim that runs now may have begun before the deletion.
+            // If blocks are freed during a trim, ext4 can skip their group until the next mount.
+            leave(driver, volume, pod);
+            use(driver, volume, publish(driver, volume, "node-a", EXT4), pod, EXT4);
+            // The next logged trim may have begun before the deletion.
             long before = trims(driver);
             Await.until("two trims", LIMIT, () -> trims(driver), count -> count >= before + 2);
             leave(driver, volume, pod);
