@@ -34,7 +34,10 @@ public final class LoopDisk implements AutoCloseable {
         }
         String tools =
                 Map.of("xfs", "xfsprogs", "btrfs", "btrfs-progs").getOrDefault(type, "e2fsprogs");
-        assumeTrue(run("mkfs." + type, "-q", image.toString()), "install the package " + tools);
+        String mkfs = "mkfs." + type;
+        assumeTrue(
+                run("sh", "-c", "command -v $0 >/dev/null", mkfs), "install the package " + tools);
+        assertTrue(run(mkfs, "-q", image.toString()), mkfs + " has failed");
         assumeTrue(mount(), "needs loop devices");
     }
 
