@@ -31,11 +31,7 @@ class AgentIT {
                 "server-2",
                 "-XX:AOTMode=on -Xlog:class+load:file=%s -javaagent:%s=%s"
                         .formatted(loaded, jar(scratch), seen));
-        Await.until(
-                "the agent sees the loops",
-                Duration.ofMinutes(1),
-                () -> Files.exists(seen),
-                there -> there);
+        Await.until("the agent sees the loops", Duration.ofMinutes(1), () -> Files.exists(seen));
         assertTrue(
                 Files.readString(loaded)
                         .contains(Daemon.class.getName() + " source: shared objects"),

@@ -24,8 +24,8 @@ class AllKilledIT {
         String image = Ext4Image.make(scratch, 40, 64).toString();
         String copy = scratch.resolve("copy").toString();
         try (LocalCluster cluster = LocalCluster.start("all-killed", LocalCluster.THREE_PEERS)) {
-            cluster.ashlar("volume", "create", "files", "--size", "64MiB");
-            Program.run(LIMIT, "nbdcopy", "--flush", image, cluster.uri("server-1", "files"));
+            cluster.createVolume("files", "64MiB");
+            Clients.copyAndFlush(LIMIT, image, cluster.uri("server-1", "files"));
             List<String> servers = List.of("server-3", "server-2", "server-1");
             List<String> peers = List.of("metadata-3", "metadata-2", "metadata-1");
             servers.forEach(cluster::kill);

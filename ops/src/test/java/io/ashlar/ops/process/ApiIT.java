@@ -14,8 +14,6 @@ import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +35,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,9 +61,7 @@ class ApiIT {
     }
 
     private static Program api(String... options) {
-        return CLUSTER.daemon(
-                Stream.concat(Stream.of("api", "--listen", "127.0.0.1:0"), Stream.of(options))
-                        .toArray(String[]::new));
+        return CLUSTER.daemon(Program.concat(List.of("api", "--listen", "127.0.0.1:0"), options));
     }
 
     private static String url(Program api) {
@@ -82,7 +77,7 @@ class ApiIT {
     }
 
     private static String token(String options) {
-        return LocalCluster.json(CLUSTER.ashlar(("-o json token create " + options).split(" ")))
+        return CLUSTER.ashlarJson(("-o json token create " + options).split(" "))
                 .get("secret")
                 .asText();
     }
@@ -149,10 +144,7 @@ class ApiIT {
     @Test
     void quotasAndKeysHoldWhileAnInstanceAndTheLeaderAreKilled() throws Exception {
         String token = token("tenant --role volumes --prefix t- --quota-volumes " + QUOTA);
-        int metricsPort;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            metricsPort = free.getLocalPort();
-        }
+        int metricsPort = LocalCluster.freePort();
         try (Program doomed = api();
                 Program survivor = api("--metrics", "127.0.0.1:" + metricsPort)) {
             List<ApiClient> instances =

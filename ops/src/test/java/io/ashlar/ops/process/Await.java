@@ -3,7 +3,9 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -37,5 +39,14 @@ final class Await {
                             SHORTEST_PAUSE.toNanos(),
                             LONGEST_PAUSE.toNanos()));
         }
+    }
+
+    static void until(String what, Duration limit, BooleanSupplier condition) {
+        until(what, limit, condition::getAsBoolean, Boolean::booleanValue);
+    }
+
+    /** Polls until there is a value, and returns it. */
+    static <T> T present(String what, Duration limit, Supplier<Optional<T>> look) {
+        return until(what, limit, look, Optional::isPresent).orElseThrow();
     }
 }

@@ -70,20 +70,12 @@ class BackupIT {
         cluster = shared;
         store = Files.createDirectory(directory.resolve("store"));
         key = Files.writeString(directory.resolve("key"), KEY);
-        cluster.ashlar("volume", "create", "db", "--size", "256MiB", "--block-size", "4096");
+        cluster.createVolume("db", "256MiB", "--block-size", "4096");
         io("db", "write -P 1 0 8M", "write -P 2 200M 1M", "flush");
     }
 
     private void io(String volume, String... commands) {
-        List<String> words =
-                Stream.concat(
-                                Stream.of("qemu-io", "-f", "raw"),
-                                Stream.of(commands).flatMap(c -> Stream.of("-c", c)))
-                        .toList();
-        String[] all =
-                Stream.concat(words.stream(), Stream.of(cluster.uri("server-1", volume)))
-                        .toArray(String[]::new);
-        String said = Program.run(LIMIT, all);
+        String said = Clients.qemuIo(LIMIT, cluster.uri("server-1", volume), commands);
         assertFalse(said.contains("verification failed"), said);
     }
 
@@ -95,9 +87,8 @@ class BackupIT {
     }
 
     private JsonNode backup(String... words) {
-        String[] json =
-                Stream.concat(Stream.of(words), Stream.of("-o", "json")).toArray(String[]::new);
-        return LocalCluster.json(cluster.ashlar(words(json)));
+        String[] json = Program.concat(List.of(words), "-o", "json");
+        return cluster.ashlarJson(words(json));
     }
 
     private VolumeRow row(String name) {
@@ -128,8 +119,7 @@ class BackupIT {
         backup("restore", "db", "--to", "new");
         io("new", "read -P 1 0 4k", "read -P 3 4k 4k", "read -P 1 8k 8184k");
         io("new", "read -P 0 200M 512k", "read -P 2 205312k 512k");
-        JsonNode restored =
-                LocalCluster.json(cluster.ashlar("-o", "json", "volume", "show", "new"));
+        JsonNode restored = cluster.ashlarJson("-o", "json", "volume", "show", "new");
         assertEquals(4096, restored.get("blockSize").asInt());
     }
 
@@ -143,13 +133,7 @@ class BackupIT {
         try (MetadataClient metadata = RaftMetadataClient.connect(group);
                 Backups backups = Backups.open(store.toString(), Optional.empty())) {
             VolumeView view = ((Answer.Volume) metadata.ask(new Query.ShowVolume("db"))).view();
-            BulkExport export =
-                    new BulkExport(
-                            List.of(cluster.nbd("server-1")),
-                            "db@first",
-                            Optional.empty(),
-                            () -> {},
-                            BulkExport.PATIENCE);
+            BulkExport export = Clients.export(List.of(cluster.nbd("server-1")), "db@first");
             SnapshotRow small = view.snapshots().getFirst().withSize(4 << 20);
             ClusterId id = ((Answer.Status) metadata.ask(new Query.ShowStatus())).cluster();
             backups.create(id, new SnapshotSource(view, small, export), "first", _ -> {});
@@ -167,7 +151,7 @@ class BackupIT {
     void whatCannotBeRestoredIsRefusedAndLeavesNothing() throws IOException {
         backup("create", "db");
         fails("exists", "restore", "db");
-        cluster.ashlar("volume", "create", "small", "--size", "128MiB", "--block-size", "4096");
+        cluster.createVolume("small", "128MiB", "--block-size", "4096");
         fails("128MiB", "restore", "db", "--to", "small", "--overwrite");
         Files.writeString(key, KEY + "x");
         fails("another key", "restore", "db", "--to", "copy");
@@ -216,7 +200,7 @@ class BackupIT {
         said = cluster.ashlar("volume", "import", "db", image.toString());
         assertTrue(said.contains("the old content is in db@until-import-"), said);
         io("db", "read -P 120 0 1M", "read -P 1 1M 7M");
-        cluster.ashlar("volume", "create", "empty", "--size", "1MiB");
+        cluster.createVolume("empty", "1MiB");
         cluster.ashlar("volume", "import", "empty", image.toString());
         assertFalse(cluster.ashlar("snapshot", "list").contains("empty@"));
     }
@@ -224,13 +208,7 @@ class BackupIT {
     @Test
     void aVolumeWithAClientIsOverwrittenOnlyByForce() {
         backup("create", "db");
-        BulkExport export =
-                new BulkExport(
-                        List.of(cluster.nbd("server-1")),
-                        "db",
-                        Optional.empty(),
-                        () -> {},
-                        BulkExport.PATIENCE);
+        BulkExport export = Clients.export(List.of(cluster.nbd("server-1")), "db");
         try (BulkClient client = BulkClient.attach(export, List.of())) {
             client.write(0, new byte[] {9}, 0, 1);
             fails("detach its clients", "restore", "db", "--overwrite");
@@ -257,11 +235,7 @@ class BackupIT {
         Path image = directory.resolve("image");
         String[] restore =
                 words("restore", "db", "--to-file", image.toString(), "--skip-unreadable");
-        String said =
-                Program.runToFailure(
-                        LIMIT,
-                        Stream.concat(Stream.of("bin/ashlar"), Stream.of(restore))
-                                .toArray(String[]::new));
+        String said = Program.runToFailure(LIMIT, Program.concat(List.of("bin/ashlar"), restore));
         assertTrue(said.contains((201 * 1024 - 256) * 1024 + " ") && said.contains("256KiB"), said);
         assertEquals(256 << 20, Files.size(image));
         checkImage(image, "read -P 1 0 8M", "read -P 2 200M 768k", "read -P 0 205568k 256k");
@@ -281,8 +255,7 @@ class BackupIT {
 
     private static void checkImage(Path image, String... commands) {
         for (String command : commands) {
-            String said =
-                    Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, image.toString());
+            String said = Clients.qemuIo(LIMIT, image.toString(), command);
             assertFalse(said.contains("verification failed"), said);
         }
     }

@@ -1,10 +1,7 @@
 package io.ashlar.ops.process;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,23 +32,10 @@ class BackupS3IT {
     void backupsSurviveTheFaultsOfRealServers() {
         Program.require("nbdcopy", "libnbd-bin");
         Program.require("ip", "iproute2");
-        Program.require(
-                "root".equals(System.getProperty("user.name")),
-                "only root can create a network namespace");
+        Program.requireRoot("only root can create a network namespace");
         Program.requireFile(
                 Path.of("target", "s3-servers", "fetched"),
                 "MinIO and Garage: run ops/testing/run s3 --fetch");
-        List<String> command =
-                new ArrayList<>(List.of(Path.of("testing/run").toAbsolutePath().toString(), "s3"));
-        command.addAll(SCENARIOS);
-        String printed = Program.run(LIMIT, command.toArray(String[]::new));
-        System.out.println(printed);
-        assertEquals(
-                SCENARIOS,
-                printed.lines()
-                        .filter(line -> line.contains(" passed in "))
-                        .map(line -> line.substring(0, line.indexOf(' ')))
-                        .toList(),
-                printed);
+        Program.runScenarios(LIMIT, "s3", SCENARIOS);
     }
 }

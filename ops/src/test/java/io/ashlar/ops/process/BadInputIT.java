@@ -36,7 +36,7 @@ class BadInputIT {
         Program.require("qemu-io", "qemu-utils");
         cluster = LocalCluster.start("bad-input");
         started = cluster.env().get("pids");
-        cluster.ashlar("volume", "create", "good", "--size", "16MiB");
+        cluster.createVolume("good", "16MiB");
     }
 
     @AfterAll
@@ -180,16 +180,16 @@ class BadInputIT {
     void aFullDeviceRefusesWritesAndKeepsWhatItHas() {
         try (LocalCluster small =
                 LocalCluster.start("full-device", "--servers=1", "--device-bytes=" + (256 << 20))) {
-            small.ashlar("volume", "create", "big", "--size", "1GiB", "--mirrors", "1");
+            small.createVolume("big", "1GiB", "--mirrors", "1");
             String uri = small.uri("server-1", "big");
-            Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", "write -P 7 0 1M", "-c", "flush", uri);
+            Clients.qemuIo(LIMIT, uri, "write -P 7 0 1M", "flush");
 
             String answer =
                     Program.runToFailure(
                             LIMIT, "qemu-io", "-f", "raw", "-c", "write -P 8 1M 600M", uri);
 
             assertTrue(answer.contains("No space left on device"), answer);
-            Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", "read -P 7 0 1M", uri);
+            Clients.qemuIo(LIMIT, uri, "read -P 7 0 1M");
             VolumeReport volume = small.volume("big");
             assertTrue(volume.mirrors().getFirst().inSync(), volume.toString());
             small.ashlar("volume", "delete", "big");

@@ -20,7 +20,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Debian's Chromium in headless mode, controlled through chromedriver (W3C WebDriver). */
@@ -36,19 +35,10 @@ final class Browser implements AutoCloseable {
 
     private Browser(Program driver, int width, int height) {
         this.driver = driver;
-        String port =
-                Await.until(
-                                "the driver listens",
-                                LIMIT,
-                                () -> PORT.matcher(driver.output()).results().toList(),
-                                found -> !found.isEmpty())
-                        .stream()
-                        .map((MatchResult found) -> found.group(1))
-                        .findFirst()
-                        .orElseThrow();
+        String port = driver.awaitMatch("the driver listens", LIMIT, PORT);
         List<String> options =
                 new ArrayList<>(List.of("--headless=new", "--disable-gpu", "--hide-scrollbars"));
-        if ("root".equals(System.getProperty("user.name"))) {
+        if (Program.isRoot()) {
             options.add("--no-sandbox"); // Chromium's sandbox does not run as root
         }
         // A window has a minimum width; an emulated screen does not.

@@ -39,7 +39,7 @@ class BulkFailoverIT {
 
     @Test
     void outlivesAFrozenServerAndADeadOneButNotItsExport(LocalCluster cluster) {
-        cluster.ashlar("volume", "create", "data", "--size", "24MiB");
+        cluster.createVolume("data", "24MiB");
         byte[] data = new byte[SIZE];
         new Random(1).nextBytes(data);
         try (BulkClient writer = attach(cluster, "data", () -> {})) {

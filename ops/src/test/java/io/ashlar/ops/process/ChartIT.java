@@ -65,9 +65,7 @@ class ChartIT {
     }
 
     private static String[] helm(String command, String... options) {
-        return Stream.concat(
-                        Stream.of(HELM.toString(), command, CHART.toString()), Stream.of(options))
-                .toArray(String[]::new);
+        return Program.concat(List.of(HELM.toString(), command, CHART.toString()), options);
     }
 
     static List<JsonNode> parse(String yaml) {
@@ -425,8 +423,7 @@ class ChartIT {
 
     @Test
     void aDaemonTakesOnlyItsOwnDirectories() throws IOException {
-        Program.require(
-                "root".equals(System.getProperty("user.name")), "only root can change an owner");
+        Program.requireRoot("only root can change an owner");
         Path host = scratch.resolve("host");
         for (String directory : List.of("a", "foreign", "lost+found")) {
             Files.createDirectories(host.resolve(directory));
@@ -461,15 +458,14 @@ class ChartIT {
 
     private static String notes(String... options) {
         String[] command =
-                Stream.concat(
-                                Stream.of(
-                                        HELM.toString(),
-                                        "install",
-                                        "ashlar",
-                                        CHART.toString(),
-                                        "--dry-run=client"),
-                                Stream.of(options))
-                        .toArray(String[]::new);
+                Program.concat(
+                        List.of(
+                                HELM.toString(),
+                                "install",
+                                "ashlar",
+                                CHART.toString(),
+                                "--dry-run=client"),
+                        options);
         String printed = Program.run(LIMIT, command);
         return printed.substring(printed.indexOf("\nNOTES:"));
     }

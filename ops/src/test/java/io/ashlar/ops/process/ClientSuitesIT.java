@@ -46,7 +46,7 @@ class ClientSuitesIT {
     }
 
     private void volume(String name, String size) {
-        cluster.ashlar("volume", "create", name, "--size", size);
+        cluster.createVolume(name, size);
         holder = cluster.uri("server-1", name);
         elsewhere = cluster.uri("server-2", name);
     }
@@ -99,8 +99,8 @@ class ClientSuitesIT {
         Path image = Ext4Image.make(scratch, 24, 96);
         String source = image.toString();
         run("qemu-img", "convert", "-n", "-f", "raw", "-O", "raw", source, elsewhere);
-        run("qemu-img", "compare", "-f", "raw", "-F", "raw", source, holder);
-        run("qemu-img", "compare", "-f", "raw", "-F", "raw", source, elsewhere);
+        Clients.compareRaw(LIMIT, source, holder);
+        Clients.compareRaw(LIMIT, source, elsewhere);
         assertTrue(run("qemu-img", "map", "-f", "raw", "--output=json", holder).contains("true"));
         Path qcow2 = scratch.resolve("back.qcow2");
         run("qemu-img", "convert", "-f", "raw", "-O", "qcow2", elsewhere, qcow2.toString());
@@ -118,25 +118,16 @@ class ClientSuitesIT {
                 "--pattern=1",
                 elsewhere);
         String said =
-                run(
-                        "qemu-io",
-                        "-f",
-                        "raw",
-                        "-c",
+                Clients.qemuIo(
+                        LIMIT,
+                        holder,
                         "write -P 0x5a 1M 3M",
-                        "-c",
                         "write -z 2M 64k",
-                        "-c",
                         "discard 3M 64k",
-                        "-c",
                         "flush",
-                        "-c",
                         "read -P 0x5a 1M 1M",
-                        "-c",
                         "read -P 0 2M 64k",
-                        "-c",
-                        "read -P 0 3M 64k",
-                        holder);
+                        "read -P 0 3M 64k");
         assertTrue(!said.contains("verification failed"), said);
     }
 
@@ -170,19 +161,18 @@ class ClientSuitesIT {
         assertTrue(said.contains("100 %") && said.contains("imported images"), said);
         Path qcow2 = scratch.resolve("out.qcow2");
         JsonNode report =
-                LocalCluster.json(
-                        cluster.ashlar(
-                                "-o",
-                                "json",
-                                "volume",
-                                "export",
-                                "images",
-                                qcow2.toString(),
-                                "--format",
-                                "qcow2"));
+                cluster.ashlarJson(
+                        "-o",
+                        "json",
+                        "volume",
+                        "export",
+                        "images",
+                        qcow2.toString(),
+                        "--format",
+                        "qcow2");
         assertEquals(96L << 20, report.get("bytes").asLong());
         run("qemu-img", "compare", "-f", "raw", "-F", "qcow2", image.toString(), qcow2.toString());
-        cluster.ashlar("volume", "create", "small", "--size", "16MiB");
+        cluster.createVolume("small", "16MiB");
         String refused = cluster.ashlarFails("volume", "import", "small", image.toString());
         assertTrue(refused.contains("create a larger volume"), refused);
     }
@@ -201,7 +191,7 @@ class ClientSuitesIT {
         Program.require("nbdfuse", "libnbd-bin");
         Program.require("fusermount3", "fuse3");
         Program.require("mkfs." + type, type.equals("xfs") ? "xfsprogs" : "e2fsprogs");
-        boolean root = "root".equals(System.getProperty("user.name"));
+        boolean root = Program.isRoot();
         Program.require(root && Files.exists(Path.of("/dev/fuse")), "needs root and FUSE to mount");
         volume("fs-" + type, "400MiB");
         String script = Path.of("src", "test", "sh", "file_system").toAbsolutePath().toString();

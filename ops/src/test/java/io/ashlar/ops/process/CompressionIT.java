@@ -35,7 +35,7 @@ class CompressionIT {
     }
 
     private static JsonNode df(LocalCluster cluster) {
-        return LocalCluster.json(cluster.ashlar("df", "--json"));
+        return cluster.ashlarJson("df", "--json");
     }
 
     /**
@@ -77,7 +77,7 @@ class CompressionIT {
                         "--peers=1",
                         "--device-bytes=" + DEVICE_MIB * MIB)) {
             cluster.ashlar("settings", "--balancer", "off");
-            cluster.ashlar("volume", "create", "db", "--size", "1GiB", "--mirrors", "2");
+            cluster.createVolume("db", "1GiB", "--mirrors", "2");
             List<VolumeReport.Mirror> mirrors = cluster.volume("db").mirrors();
             try (BulkClient client = cluster.attach(mirrors.getFirst().server(), "db")) {
                 assertEquals(2, write(client, 0, 2, true));

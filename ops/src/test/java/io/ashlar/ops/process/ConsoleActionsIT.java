@@ -189,7 +189,7 @@ class ConsoleActionsIT {
     }
 
     private void checkRoles(LocalCluster cluster) {
-        cluster.ashlar("volume", "create", "b-secret", "--size", "1MiB", "--mirrors", "1");
+        cluster.createVolume("b-secret", "1MiB", "--mirrors", "1");
         become(cluster, "viewer --role viewer");
         for (String page : PAGES) {
             visit(page);

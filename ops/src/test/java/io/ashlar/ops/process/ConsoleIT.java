@@ -12,7 +12,6 @@ import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,7 @@ class ConsoleIT {
     @Test
     @ExtendWith(OnSharedCluster.class)
     void aKilledServerComesFirstAndAVolumeOpensByKeyboard(LocalCluster cluster) {
-        cluster.ashlar("volume", "create", "db", "--size", "64MiB");
+        cluster.createVolume("db", "64MiB");
         try (Browser browser = Browser.start(400, 900);
                 Program console = cluster.daemon("console", "--listen", "127.0.0.1:0")) {
             browser.open(address(console));
@@ -80,7 +79,7 @@ class ConsoleIT {
         String markup = "<img src=x onerror=alert(1)>";
         try (Program api = cluster.daemon("api", "--listen", "127.0.0.1:0");
                 Browser browser = Browser.start(400, 900)) {
-            cluster.ashlar("volume", "create", "ledger", "--size", "1MiB");
+            cluster.createVolume("ledger", "1MiB");
             cluster.ashlar("volume", "label", "ledger", "a=" + markup);
             String token = cluster.ashlar("token", "create", "page", "--role", "viewer").strip();
             String page = address(api).replaceFirst("/?$", "/console/");
@@ -130,15 +129,7 @@ class ConsoleIT {
     }
 
     static String address(Program console) {
-        return Await.until(
-                        "the console listens",
-                        LIMIT,
-                        () -> ADDRESS.matcher(console.output()).results().toList(),
-                        found -> !found.isEmpty())
-                .stream()
-                .map((MatchResult found) -> found.group(1))
-                .findFirst()
-                .orElseThrow();
+        return console.awaitMatch("the console listens", LIMIT, ADDRESS);
     }
 
     @Test

@@ -34,7 +34,7 @@ final class CsiDriver implements AutoCloseable {
 
     /** Requires a machine on which volumes can be mounted. */
     static void require() {
-        Program.require("root".equals(System.getProperty("user.name")), "only root mounts volumes");
+        Program.requireRoot("only root mounts volumes");
         Program.require("qemu-storage-daemon", "qemu-system-common");
         Program.require("mkfs.xfs", "xfsprogs");
         Program.require(
@@ -63,7 +63,7 @@ final class CsiDriver implements AutoCloseable {
                                 ready.toString()));
         words.addAll(List.of(options));
         Program process = cluster.daemon(words.toArray(String[]::new));
-        Await.until("the driver answers", LIMIT, () -> Files.exists(ready), there -> there);
+        Await.until("the driver answers", LIMIT, () -> Files.exists(ready));
         Rpc rpc = ServiceLoader.load(Rpc.class).findFirst().orElseThrow();
         return new CsiDriver(directory, process, rpc.connect(socket, LIMIT));
     }

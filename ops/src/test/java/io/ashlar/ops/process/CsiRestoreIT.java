@@ -86,7 +86,7 @@ class CsiRestoreIT {
     }
 
     private JsonNode backup(String... words) {
-        return LocalCluster.json(cluster.ashlar(backupCommand(words)));
+        return cluster.ashlarJson(backupCommand(words));
     }
 
     private String[] backupCommand(String... words) {
@@ -162,7 +162,7 @@ class CsiRestoreIT {
         assertRefused(Status.NOT_FOUND, "another key", larger);
         Files.writeString(key, right);
 
-        Path pack = dataPack();
+        Path pack = TestFiles.dataPack(store, "pvc-1");
         byte[] intact = Files.readAllBytes(pack);
         Files.write(pack, new byte[intact.length]);
         assertRefused(Status.INTERNAL, "cannot restore 'shop/db@", larger);
@@ -182,12 +182,6 @@ class CsiRestoreIT {
                 Program.run(
                         LIMIT, launcher, "backup", "verify", "--store=" + store, "--key=" + key);
         assertTrue(report.contains("pvc-1@"), report);
-    }
-
-    private Path dataPack() throws IOException {
-        try (Stream<Path> packs = Files.list(store.resolve("pvc-1/packs"))) {
-            return packs.filter(file -> file.toString().contains("-data-")).findAny().orElseThrow();
-        }
     }
 
     /** Runs a restore until its n-th command, and returns whether it was cut off. */

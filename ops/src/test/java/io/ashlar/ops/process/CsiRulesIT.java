@@ -809,9 +809,8 @@ class CsiRulesIT {
                             .orElseThrow()
                             .value());
             assertFailure(Status.UNAVAILABLE, "the metadata group", driver.failure(CREATE, plain));
-            Await.until("the metadata group answers", LIMIT, () -> restores(cluster), up -> up);
-            Await.until(
-                    "a volume is created", LIMIT, () -> creates(driver, plain), created -> created);
+            Await.until("the metadata group answers", LIMIT, () -> restores(cluster));
+            Await.until("a volume is created", LIMIT, () -> creates(driver, plain));
 
             assertFailure(FAILED_PRECONDITION, key.toString(), driver.failure(CREATE, secret));
             Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));

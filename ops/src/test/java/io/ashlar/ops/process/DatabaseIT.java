@@ -32,7 +32,7 @@ class DatabaseIT {
     static void findWhatIsNeeded() {
         Program.require("qemu-storage-daemon", "qemu-system-common");
         Program.require("pg_lsclusters", "postgresql");
-        boolean root = "root".equals(System.getProperty("user.name"));
+        boolean root = Program.isRoot();
         boolean devices =
                 Files.exists(Path.of("/dev/fuse")) && Files.exists(Path.of("/dev/loop-control"));
         Program.require(root && devices, "needs root, FUSE and loop devices to mount");
@@ -78,8 +78,8 @@ class DatabaseIT {
         Path home = Files.createTempDirectory("ashlar-database-");
         Program.run(LIMIT, "chmod", "755", home.toString());
         try (LocalCluster cluster = LocalCluster.start("database", "--servers=" + SERVERS)) {
-            cluster.ashlar("volume", "create", "tables", "--size", "1GiB");
-            cluster.ashlar("volume", "create", "log", "--size", "512MiB");
+            cluster.createVolume("tables", "1GiB");
+            cluster.createVolume("log", "512MiB");
             Path base = home.resolve("live");
             try (Mounted live = Mounted.at(cluster, base, "tables", "log")) {
                 database("create", live.base().toString());

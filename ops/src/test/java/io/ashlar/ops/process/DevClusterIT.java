@@ -13,8 +13,7 @@ class DevClusterIT {
     @Test
     void commandsFindOnlyThisUsersRunningDevClusterInAnyLocale(@TempDir Path scratch) {
         Program.require("ip", "iproute2");
-        Program.require(
-                "root".equals(System.getProperty("user.name")), "only root can make a network");
+        Program.requireRoot("only root can make a network");
         String printed =
                 Program.run(
                         Duration.ofMinutes(10),

@@ -27,8 +27,8 @@ class DeviceExportIT {
         Program.require("nbdcopy", "libnbd-bin");
         String image = Ext4Image.make(scratch, 40, 64).toString();
         try (LocalCluster cluster = LocalCluster.start("device-export", "--servers=2")) {
-            cluster.ashlar("volume", "create", "files", "--size", "64MiB", "--mirrors", "2");
-            Program.run(LIMIT, "nbdcopy", "--flush", image, cluster.uri("server-1", "files"));
+            cluster.createVolume("files", "64MiB", "--mirrors", "2");
+            Clients.copyAndFlush(LIMIT, image, cluster.uri("server-1", "files"));
             String device = cluster.device("server-1").toString();
             String refusal = cluster.launcherFails("device", "verify", device, "--no-wait");
             assertTrue(refusal.contains("open in another process"), refusal);
@@ -41,17 +41,16 @@ class DeviceExportIT {
                 String copy = scratch.resolve(server).toString();
                 cluster.ashlar("device", "verify", device);
                 JsonNode done =
-                        LocalCluster.json(
-                                cluster.ashlar(
-                                        "device",
-                                        "export",
-                                        device,
-                                        "--volume",
-                                        "files",
-                                        "--to",
-                                        copy,
-                                        "-o",
-                                        "json"));
+                        cluster.ashlarJson(
+                                "device",
+                                "export",
+                                device,
+                                "--volume",
+                                "files",
+                                "--to",
+                                copy,
+                                "-o",
+                                "json");
 
                 assertEquals(64 * MIB, done.get("size").asLong());
                 assertEquals(-1, Files.mismatch(Path.of(image), Path.of(copy)));

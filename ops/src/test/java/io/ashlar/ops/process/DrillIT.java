@@ -18,11 +18,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,15 +37,10 @@ class DrillIT {
 
     @TempDir Path scratch;
 
-    private Path keyFile(String name, String line) throws IOException {
-        Path file = Files.writeString(scratch.resolve(name), line + "\n");
-        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-    }
-
     @Test
     void findsDamageAndLeavesNothingBehind() throws Exception {
-        Path master = keyFile("master.keys", "2026 " + "ab".repeat(32));
-        Path key = keyFile("backup.key", "0123456789abcdef".repeat(4));
+        Path master = TestFiles.writeKey(scratch.resolve("master.keys"), "2026 " + "ab".repeat(32));
+        Path key = TestFiles.writeKey(scratch.resolve("backup.key"), "0123456789abcdef".repeat(4));
         Path store = Files.createDirectory(scratch.resolve("store"));
         String[] schedule = {
             "backup",
@@ -72,14 +65,7 @@ class DrillIT {
                                 "--server-option=--master-key=" + master);
                 Program first = cluster.daemon("runner", "--name", "r1")) {
             cluster.awaitMasterKeys(master, LIMIT);
-            cluster.ashlar(
-                    "volume",
-                    "create",
-                    "db",
-                    "--size",
-                    "300MiB",
-                    "--master-key",
-                    master.toString());
+            cluster.createVolume("db", "300MiB", "--master-key", master.toString());
             byte[] data = SECRET.repeat(1 << 16).getBytes(StandardCharsets.US_ASCII);
             try (BulkClient volume = cluster.attach("server-1", "db")) {
                 volume.write(512, data, 0, data.length);
@@ -95,7 +81,7 @@ class DrillIT {
                             row -> row.endedMillis() != 0);
             assertEquals("", done.failure());
 
-            Path pack = dataPack(store);
+            Path pack = TestFiles.dataPack(store, "db");
             Path aside = Files.move(pack, scratch.resolve("aside"));
             try (HangingFile _ = new HangingFile(pack)) {
                 interruptHangingDrills(cluster, first);
@@ -134,7 +120,7 @@ class DrillIT {
         VolumeId temporary = awaitVolume(cluster);
         assertFalse(
                 (cluster.ashlar("volume", "list") + cluster.ashlar("status")).contains("drill"));
-        cluster.ashlar("volume", "create", "log", "--size", "1MiB");
+        cluster.createVolume("log", "1MiB");
         cluster.ashlar(
                 "backup",
                 "schedule",
@@ -163,7 +149,7 @@ class DrillIT {
     }
 
     private void followTheAdvice(LocalCluster cluster, Path store, Path key) throws IOException {
-        Path pack = dataPack(store);
+        Path pack = TestFiles.dataPack(store, "db");
         byte[] bytes = Files.readAllBytes(pack);
         bytes[bytes.length / 2] ^= 1;
         Files.write(pack, bytes);
@@ -183,14 +169,6 @@ class DrillIT {
         assertTrue(failure.contains("key") && failure.contains("fix the cause"), failure);
         Files.writeString(key, right);
         cluster.ashlar("backup", "drill", "db");
-    }
-
-    private static Path dataPack(Path store) throws IOException {
-        try (Stream<Path> packs = Files.list(store.resolve("db/packs"))) {
-            return packs.filter(pack -> pack.toString().contains("-data-"))
-                    .findFirst()
-                    .orElseThrow();
-        }
     }
 
     private static DrillRow drill(LocalCluster cluster) {

@@ -80,13 +80,8 @@ final class EmbeddedController implements MetadataClient {
 
     /** Makes a call, and repeats it like a sidecar while it fails with a temporary error. */
     <A extends Record> A call(String method, Record request, Class<A> answer) {
-        return Await.until(
-                        method + " succeeds",
-                        LIMIT,
-                        () -> attempt(method, request),
-                        Optional::isPresent)
-                .map(bytes -> Messages.decode(answer, bytes))
-                .orElseThrow();
+        byte[] bytes = Await.present(method + " succeeds", LIMIT, () -> attempt(method, request));
+        return Messages.decode(answer, bytes);
     }
 
     private Optional<byte[]> attempt(String method, Record request) {

@@ -49,12 +49,6 @@ class EncryptionIT {
         return Files.writeString(scratch.resolve("image-" + text.length()), all);
     }
 
-    private static void create(LocalCluster cluster, String name, String size, String... more) {
-        cluster.ashlar(
-                Stream.concat(Stream.of("volume", "create", name, "--size", size), Stream.of(more))
-                        .toArray(String[]::new));
-    }
-
     private void assertReads(Path image, String uri) throws IOException {
         Path copy = scratch.resolve("copy");
         Files.deleteIfExists(copy);
@@ -81,21 +75,11 @@ class EncryptionIT {
         Path known = image(KNOWN);
         try (LocalCluster cluster = start()) {
             cluster.awaitMasterKeys(keys, LIMIT);
-            create(cluster, "secret", "8MiB", "--master-key", keys.toString());
-            create(cluster, "busy", "64MiB", "--master-key", keys.toString());
-            create(cluster, "known", "8MiB");
-            Program.run(
-                    LIMIT,
-                    "nbdcopy",
-                    "--flush",
-                    secret.toString(),
-                    cluster.uri("server-1", "secret"));
-            Program.run(
-                    LIMIT,
-                    "nbdcopy",
-                    "--flush",
-                    known.toString(),
-                    cluster.uri("server-1", "known"));
+            cluster.createVolume("secret", "8MiB", "--master-key", keys.toString());
+            cluster.createVolume("busy", "64MiB", "--master-key", keys.toString());
+            cluster.createVolume("known", "8MiB");
+            Clients.copyAndFlush(LIMIT, secret.toString(), cluster.uri("server-1", "secret"));
+            Clients.copyAndFlush(LIMIT, known.toString(), cluster.uri("server-1", "known"));
             cluster.ashlar("snapshot", "create", "secret@monday");
             cluster.ashlar("snapshot", "clone", "secret@monday", "heir");
 
@@ -141,13 +125,8 @@ class EncryptionIT {
         try (LocalCluster cluster = start()) {
             Files.writeString(keys, NEW);
             hangUp(cluster, "2027");
-            create(cluster, "secret", "8MiB", "--master-key", keys.toString());
-            Program.run(
-                    LIMIT,
-                    "nbdcopy",
-                    "--flush",
-                    secret.toString(),
-                    cluster.uri("server-1", "secret"));
+            cluster.createVolume("secret", "8MiB", "--master-key", keys.toString());
+            Clients.copyAndFlush(LIMIT, secret.toString(), cluster.uri("server-1", "secret"));
 
             // One server has a wrong key under that name. The other servers serve its clients.
             Files.writeString(keys, WRONG);
@@ -181,9 +160,9 @@ class EncryptionIT {
         };
         try (LocalCluster cluster = start()) {
             cluster.awaitMasterKeys(keys, LIMIT);
-            create(cluster, "secret", "8MiB", "--master-key", keys.toString());
+            cluster.createVolume("secret", "8MiB", "--master-key", keys.toString());
             String uri = cluster.uri("server-1", "secret");
-            Program.run(LIMIT, "nbdcopy", "--flush", secret.toString(), uri);
+            Clients.copyAndFlush(LIMIT, secret.toString(), uri);
 
             String plain = cluster.ashlarFails("backup", "create", "secret", "--store", store[1]);
             assertTrue(plain.contains("add --key"), plain);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +52,7 @@ class FaultsIT {
     Stream<DynamicTest> losesNothing() throws IOException {
         Writer.require();
         Program.require("ip", "iproute2");
-        Program.require("root".equals(System.getProperty("user.name")), "only root can cut links");
+        Program.requireRoot("only root can cut links");
         List<String> command = new ArrayList<>(List.of(Path.of("faults").toAbsolutePath() + ""));
         command.addAll(List.of("--quick", "--json", "--out", KEPT.toString()));
         command.addAll(SCENARIOS);
@@ -64,7 +63,7 @@ class FaultsIT {
         try (Program faults = Program.start(command)) {
             String printed = faults.end(LIMIT);
             assertTrue(Files.exists(summary), printed);
-            JsonNode report = LocalCluster.json(read(summary));
+            JsonNode report = LocalCluster.json(TestFiles.read(summary));
             assertTrue(report.get("aborted").isNull(), printed);
             List<JsonNode> results = report.get("scenarios").valueStream().toList();
             assertEquals(
@@ -81,19 +80,12 @@ class FaultsIT {
     }
 
     private static void check(JsonNode result) {
-        String said = read(KEPT.resolve(result.get("scenario").asText()).resolve("report.txt"));
+        String said =
+                TestFiles.read(KEPT.resolve(result.get("scenario").asText()).resolve("report.txt"));
         System.out.println(said);
         assertEquals(0, result.get("failures").size(), said);
         assertTrue(result.get("mirrorsIdentical").asBoolean(), said);
         assertTrue(result.get("flushed").asInt() > 0, said);
         assertTrue(Files.exists(Path.of(result.get("history").asText())), said);
-    }
-
-    private static String read(Path path) {
-        try {
-            return Files.readString(path);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -43,8 +42,8 @@ final class FilledCluster implements AutoCloseable {
     FilledCluster(String name, int serverCount, Path directory) throws IOException {
         this.directory = directory;
         this.servers = IntStream.rangeClosed(1, serverCount).mapToObj(n -> "server-" + n).toList();
-        writeKey("master.keys", "2026 " + "ab".repeat(32));
-        writeKey("backup.key", "cd".repeat(32));
+        TestFiles.writeKey(file("master.keys"), "2026 " + "ab".repeat(32));
+        TestFiles.writeKey(file("backup.key"), "cd".repeat(32));
         this.cluster =
                 LocalCluster.start(
                         name,
@@ -53,12 +52,6 @@ final class FilledCluster implements AutoCloseable {
                         "--servers=" + serverCount,
                         "--device-bytes=" + DEVICE_BYTES,
                         "--server-option=--master-key=" + file("master.keys"));
-    }
-
-    private void writeKey(String name, String line) throws IOException {
-        Files.setPosixFilePermissions(
-                Files.writeString(file(name), line + "\n"),
-                PosixFilePermissions.fromString("rw-------"));
     }
 
     LocalCluster cluster() {

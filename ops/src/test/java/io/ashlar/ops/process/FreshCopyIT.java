@@ -38,8 +38,7 @@ class FreshCopyIT {
     static void findWhatIsNeeded() {
         Program.require("nbdinfo", "libnbd-bin");
         Program.require("git", "git");
-        Program.require(
-                "root".equals(System.getProperty("user.name")), "only root can make a network");
+        Program.requireRoot("only root can make a network");
     }
 
     /** Building a clone takes ten times as long as running the archive. */

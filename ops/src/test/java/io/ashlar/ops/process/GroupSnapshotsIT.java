@@ -70,8 +70,8 @@ class GroupSnapshotsIT {
 
     @Test
     void aLogHasWhatTheDataHasAndNothingMore(LocalCluster cluster) throws Exception {
-        cluster.ashlar("volume", "create", "tables", "--size", "8MiB");
-        cluster.ashlar("volume", "create", "journal", "--size", "8MiB");
+        cluster.createVolume("tables", "8MiB");
+        cluster.createVolume("journal", "8MiB");
         AtomicBoolean over = new AtomicBoolean();
         AtomicLong written = new AtomicLong();
         String peers = cluster.env().get("metadata").asText();

@@ -64,10 +64,10 @@ class GrownDiskIT {
             throws Exception {
         Program.require("qemu-system-x86_64", "qemu-system-x86");
         Path socket = scratch.resolve("monitor");
-        cluster.ashlar("volume", "create", "disk", "--size", "64MiB");
+        cluster.createVolume("disk", "64MiB");
         URI server = URI.create(cluster.uri("server-2", "disk"));
         try (Program machine = Program.start(machine(server, socket))) {
-            Await.until("the monitor is there", LIMIT, () -> Files.exists(socket), there -> there);
+            Await.until("the monitor is there", LIMIT, () -> Files.exists(socket));
             try (Monitor monitor = new Monitor(socket)) {
                 read(monitor);
                 cluster.ashlar("volume", "grow", "disk", "--size", "96MiB", "--reconnect");

@@ -24,9 +24,7 @@ class GuestIT {
     @Test
     void clientsStayAttachedWhileServersDie() {
         Program.require("qemu-system-x86_64", "qemu-system-x86");
-        Program.require(
-                "root".equals(System.getProperty("user.name")),
-                "only root can create network namespaces");
+        Program.requireRoot("only root can create network namespaces");
         Program.requireFile(
                 Path.of("target", "guest-nvme", "systemd.fetched"),
                 "the guest's kernel and programs: run ops/guest-test --fetch");

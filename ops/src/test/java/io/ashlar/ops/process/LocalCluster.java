@@ -16,11 +16,12 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -258,11 +258,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** Returns the whole log of a process. */
     String log(String process) {
-        try {
-            return Files.readString(directory.resolve(process).resolve("log"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return TestFiles.read(directory.resolve(process).resolve("log"));
     }
 
     /** Runs an {@code ashlar} command that must succeed, and returns its output. */
@@ -270,6 +266,15 @@ final class LocalCluster implements AutoCloseable {
         return IN_PROCESS
                 ? CommandRunner.succeedsWithin(COMMAND_LIMIT, arguments(words))
                 : Program.run(COMMAND_LIMIT, commandLine(OPS, words));
+    }
+
+    /** Like {@link #ashlar}, but parses the output. The words must select JSON output. */
+    JsonNode ashlarJson(String... words) {
+        return json(ashlar(words));
+    }
+
+    void createVolume(String name, String size, String... options) {
+        ashlar(Program.concat(List.of("volume", "create", name, "--size", size), options));
     }
 
     /** Like {@link #ashlar}, but with the launcher of the build that started the cluster. */
@@ -373,6 +378,12 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
+    static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
     /** Returns a server's NBD address. */
     HostPort nbd(String server) {
         URI uri = URI.create(uri(server, ""));
@@ -386,14 +397,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** Attaches a client to a volume or snapshot through one server, without failover. */
     BulkClient attach(String server, String name) {
-        return BulkClient.attach(
-                new BulkExport(
-                        List.of(nbd(server)),
-                        name,
-                        Optional.empty(),
-                        () -> {},
-                        BulkExport.PATIENCE),
-                List.of());
+        return Clients.attach(List.of(nbd(server)), name);
     }
 
     private static void deleteAll(Path root) {

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,7 +40,7 @@ class LocaleIT {
                                     locale.getCountry(),
                                     tag.substring(Math.min(tag.length(), "th-TH-".length())));
             String volume = "locale-" + locale.getLanguage();
-            cluster.ashlar("volume", "create", volume, "--size", "1MiB");
+            cluster.createVolume(volume, "1MiB");
             String printed =
                     Program.run(
                             LIMIT,
@@ -74,7 +73,6 @@ class LocaleIT {
     }
 
     private static String failure(List<String> prefix, String... command) {
-        return Program.runToFailure(
-                LIMIT, Stream.concat(prefix.stream(), Stream.of(command)).toArray(String[]::new));
+        return Program.runToFailure(LIMIT, Program.concat(prefix, command));
     }
 }

@@ -32,8 +32,7 @@ final class Machines implements AutoCloseable {
         Program.require("debootstrap", "debootstrap");
         Program.require("systemd-nspawn", "systemd-container");
         Program.require("ip", "iproute2");
-        Program.require(
-                "root".equals(System.getProperty("user.name")), "only root can make machines");
+        Program.requireRoot("only root can make machines");
     }
 
     static Machines start(String name, int count) {

@@ -47,7 +47,7 @@ class MetadataDiskLossIT {
     }
 
     private static void create(LocalCluster cluster, String name) {
-        cluster.ashlar("volume", "create", name, "--size", "1MiB", "--mirrors", "2");
+        cluster.createVolume(name, "1MiB", "--mirrors", "2");
     }
 
     private static void bringBackEmpty(LocalCluster cluster, String peer) {

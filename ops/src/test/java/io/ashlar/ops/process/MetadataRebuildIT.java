@@ -23,7 +23,7 @@ class MetadataRebuildIT {
     private static final List<String> SERVERS = List.of("server-1", "server-2", "server-3");
 
     private static void io(LocalCluster cluster, String volume, String command) {
-        Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, cluster.uri("server-1", volume));
+        Clients.qemuIo(LIMIT, cluster.uri("server-1", volume), command);
     }
 
     /** Runs {@code device describe} on a server's device, and returns the output file's path. */
@@ -50,15 +50,14 @@ class MetadataRebuildIT {
                 LocalCluster.start("metadata-rebuild", LocalCluster.THREE_PEERS)) {
             for (int i = 0; i < VOLUMES.size(); i++) {
                 String name = VOLUMES.get(i);
-                cluster.ashlar(
-                        "volume", "create", name, "--size", "96MiB", "--extent-size", "32MiB");
+                cluster.createVolume(name, "96MiB", "--extent-size", "32MiB");
                 io(cluster, name, "write -P %d 0 96M".formatted(i + 1));
             }
             cluster.ashlar("volume", "set", "third", "--compression", "zstd");
             Await.until(
                     "blocks are compressed",
                     LIMIT,
-                    () -> LocalCluster.json(cluster.ashlar("df", "--json")),
+                    () -> cluster.ashlarJson("df", "--json"),
                     space ->
                             space.findValues("savedBytes").stream()
                                     .anyMatch(saved -> saved.asLong() > 0));

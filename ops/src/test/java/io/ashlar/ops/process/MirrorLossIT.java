@@ -34,7 +34,7 @@ class MirrorLossIT {
         Program.require("nbdcopy", "libnbd-bin");
         String image = Ext4Image.make(scratch, FILES_MIB, IMAGE_MIB).toString();
 
-        cluster.ashlar("volume", "create", "files", "--size", IMAGE_MIB + "MiB");
+        cluster.createVolume("files", IMAGE_MIB + "MiB");
 
         // 1. A mirror's server dies while the image is copied in through server-1.
         copyInAndKill(image, "server-2");
@@ -60,7 +60,7 @@ class MirrorLossIT {
                         .formatted(missedMost, missedLittle, CHANGED_MIB));
 
         assertTrue(missedLittle <= 2 * CHANGED_MIB * MIB, () -> missedLittle + " bytes copied");
-        JsonNode shown = LocalCluster.json(cluster.ashlar("volume", "show", "files", "-o", "json"));
+        JsonNode shown = cluster.ashlarJson("volume", "show", "files", "-o", "json");
         shown.get("mirrors").forEach(m -> assertTrue(m.get("inSync").asBoolean()));
 
         awaitDevicesThatTellTheirUse();
@@ -80,7 +80,7 @@ class MirrorLossIT {
         Await.until(
                 "all devices tell how full they are",
                 LIMIT,
-                () -> LocalCluster.json(cluster.ashlar("server", "list", "-o", "json")),
+                () -> cluster.ashlarJson("server", "list", "-o", "json"),
                 list ->
                         list.findValues("devices").stream()
                                 .map(devices -> devices.get(0))
@@ -104,21 +104,11 @@ class MirrorLossIT {
     /** Overwrites a few MiB with a fixed pattern, in an image file or a volume. */
     private static void change(String imageOrUri) {
         String write = "write -P 90 " + (IMAGE_MIB - 2 * CHANGED_MIB) + "M " + CHANGED_MIB + "M";
-        Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", write, "-c", "flush", imageOrUri);
+        Clients.qemuIo(LIMIT, imageOrUri, write, "flush");
     }
 
     private void assertIdentical(String image, String server) {
-        String verdict =
-                Program.run(
-                        LIMIT,
-                        "qemu-img",
-                        "compare",
-                        "-f",
-                        "raw",
-                        "-F",
-                        "raw",
-                        image,
-                        cluster.uri(server, "files"));
+        String verdict = Clients.compareRaw(LIMIT, image, cluster.uri(server, "files"));
         assertTrue(verdict.contains("Images are identical."), verdict);
     }
 

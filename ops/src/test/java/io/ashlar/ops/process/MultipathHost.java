@@ -96,8 +96,7 @@ final class MultipathHost implements AutoCloseable {
     }
 
     private Controller bestPath() {
-        return Await.until("a usable path", LIMIT, this::usablePath, Optional::isPresent)
-                .orElseThrow();
+        return Await.present("a usable path", LIMIT, this::usablePath);
     }
 
     private Optional<Controller> usablePath() {

@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -34,15 +32,7 @@ final class Neighbour implements AutoCloseable {
         this.cluster = cluster;
         cluster.ashlar(
                 "volume", "create", "neighbour", "--size=1MiB", "--mirrors=" + servers.size());
-        client =
-                BulkClient.attach(
-                        new BulkExport(
-                                servers.stream().map(cluster::nbd).toList(),
-                                "neighbour",
-                                Optional.empty(),
-                                () -> {},
-                                BulkExport.PATIENCE),
-                        List.of());
+        client = Clients.attach(servers.stream().map(cluster::nbd).toList(), "neighbour");
         write();
         cluster.ashlar("snapshot", "schedule", "neighbour", "--every=1d", "--keep=7");
         snapshot =

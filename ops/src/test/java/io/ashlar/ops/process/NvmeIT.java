@@ -94,7 +94,7 @@ class NvmeIT {
 
     @Test
     void discoveredPathsAllShowTheSameData() {
-        cluster.ashlar("volume", "create", "same", "--size", "4MiB");
+        cluster.createVolume("same", "4MiB");
         JsonNode published = publish("same", "--host", nqn("same"));
         String subsystem = published.get("subsystem").asText();
         try (Initiator plain = new Initiator(options("same"));
@@ -150,7 +150,7 @@ class NvmeIT {
                 "the host is %s with %d paths".formatted(state, live),
                 LIMIT,
                 () ->
-                        LocalCluster.json(cluster.ashlar("-o", "json", "volume", "show", "paths"))
+                        cluster.ashlarJson("-o", "json", "volume", "show", "paths")
                                 .at("/hostPaths/0"),
                 host ->
                         host.get("state").asText().equals(state)
@@ -286,8 +286,7 @@ class NvmeIT {
         Await.until(
                 "the server answers the late write, or closes the path",
                 LIMIT,
-                () -> io.serverReplied() || io.serverClosed(),
-                Boolean::booleanValue);
+                () -> io.serverReplied() || io.serverClosed());
         return host.read(0, BLOCK);
     }
 
@@ -633,13 +632,8 @@ class NvmeIT {
     }
 
     private JsonNode publish(String export, String... options) {
-        return LocalCluster.json(
-                cluster.ashlar(
-                        concat(List.of("-o", "json", "volume", "publish", export), options)));
-    }
-
-    private static String[] concat(List<String> words, String... more) {
-        return Stream.concat(words.stream(), Stream.of(more)).toArray(String[]::new);
+        return cluster.ashlarJson(
+                Program.concat(List.of("-o", "json", "volume", "publish", export), options));
     }
 
     private MultipathHost connectAll(String name, String subsystem) {

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.Version;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -235,16 +232,12 @@ class PackageIT {
 
     /** Returns the lines of each command block in a section of the manual. */
     private static List<List<String>> blocks(String file, String heading) {
-        try {
-            String page = Files.readString(Path.of("docs", file));
-            String section = page.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
-            return BLOCK.matcher(section)
-                    .results()
-                    .map(block -> block.group(1).lines().toList())
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        String page = TestFiles.read(Path.of("docs", file));
+        String section = page.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+        return BLOCK.matcher(section)
+                .results()
+                .map(block -> block.group(1).lines().toList())
+                .toList();
     }
 
     /** Repeats a command on the first machine until it succeeds, and returns its output. */

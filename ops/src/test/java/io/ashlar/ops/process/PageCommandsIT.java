@@ -87,7 +87,7 @@ class PageCommandsIT {
         Program.require("qemu-img", "qemu-utils");
         String metadata = cluster.env().get("metadata").asText();
         for (String volume : List.of("data", "log")) {
-            cluster.ashlar("volume", "create", volume, "--size", "16MiB");
+            cluster.createVolume(volume, "16MiB");
         }
         String listed =
                 run(scratch, metadata, block("protect/snapshots.md", "snapshot create", Map.of()));
@@ -136,16 +136,8 @@ class PageCommandsIT {
                 LocalCluster.start(
                         "undelete", "--server-option=--master-key", "--server-option=" + keys)) {
             cluster.awaitMasterKeys(keys, LIMIT);
-            cluster.ashlar(
-                    "volume",
-                    "create",
-                    "db",
-                    "--size",
-                    "4MiB",
-                    "--mirrors",
-                    "1",
-                    "--master-key",
-                    oldKeys.toString());
+            cluster.createVolume(
+                    "db", "4MiB", "--mirrors", "1", "--master-key", oldKeys.toString());
             String first = cluster.volume("db").mirrors().getFirst().server();
             VolumeId id = new VolumeId(cluster.volume("db").id());
             Supplier<Answer> rows = () -> cluster.metadata().ask(new Query.ReadVolume(id));
@@ -190,7 +182,7 @@ class PageCommandsIT {
             assertInstanceOf(Answer.Rejected.class, rows.get());
 
             cluster.ashlar("settings", "--undelete-period", "1s");
-            cluster.ashlar("volume", "create", "log", "--size", "4MiB", "--mirrors", "1");
+            cluster.createVolume("log", "4MiB", "--mirrors", "1");
             cluster.ashlar("volume", "delete", "log");
             Await.until(
                     "it expires",

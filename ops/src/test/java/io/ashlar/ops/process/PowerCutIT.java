@@ -72,16 +72,7 @@ class PowerCutIT {
 
     private static void prepare(LocalCluster cluster, HostPort server) {
         for (String name : List.of("idle", "resumed", "guest", "shared")) {
-            cluster.ashlar(
-                    "volume",
-                    "create",
-                    name,
-                    "--size",
-                    "8MiB",
-                    "--extent-size",
-                    "4MiB",
-                    "--mirrors",
-                    "2");
+            cluster.createVolume(name, "8MiB", "--extent-size", "4MiB", "--mirrors", "2");
         }
         cluster.ashlar("volume", "publish", "shared", "--node", "a", "--shared");
         cluster.ashlar("volume", "publish", "shared", "--node", "b", "--shared");

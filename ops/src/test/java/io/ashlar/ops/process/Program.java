@@ -11,6 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A child process whose output is captured in a file. */
 final class Program implements AutoCloseable {
@@ -42,11 +46,30 @@ final class Program implements AutoCloseable {
         }
     }
 
+    /** Joins two parts of a command line. */
+    static String[] concat(List<String> words, String... more) {
+        return Stream.concat(words.stream(), Stream.of(more)).toArray(String[]::new);
+    }
+
     /** Runs a program that must exit with code 0, and returns its output. */
     static String run(Duration limit, String... command) {
         try (Program program = start(List.of(command))) {
             return program.succeed(limit);
         }
+    }
+
+    /** Runs scenarios of a suite in {@code ops/testing}. Each must report that it passed. */
+    static void runScenarios(Duration limit, String suite, List<String> scenarios) {
+        List<String> runner = List.of(Path.of("testing/run").toAbsolutePath().toString(), suite);
+        String printed = run(limit, concat(runner, scenarios.toArray(String[]::new)));
+        System.out.println(printed);
+        assertEquals(
+                scenarios,
+                printed.lines()
+                        .filter(line -> line.contains(" passed in "))
+                        .map(line -> line.substring(0, line.indexOf(' ')))
+                        .toList(),
+                printed);
     }
 
     /** Runs a program that must exit with a non-zero code, and returns its output. */
@@ -74,6 +97,15 @@ final class Program implements AutoCloseable {
     /** Skips the test, or fails it in CI, if a file is missing. The message includes the remedy. */
     static void requireFile(Path file, String remedy) {
         require(Files.exists(file), file + " is missing, " + remedy);
+    }
+
+    /** Skips the test, or fails it in CI, unless it runs as root. */
+    static void requireRoot(String message) {
+        require(isRoot(), message);
+    }
+
+    static boolean isRoot() {
+        return "root".equals(System.getProperty("user.name"));
     }
 
     /** Skips the test, or fails it in CI, if a precondition does not hold. */
@@ -127,11 +159,13 @@ final class Program implements AutoCloseable {
 
     /** Returns the output so far. */
     String output() {
-        try {
-            return Files.readString(output);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return TestFiles.read(output);
+    }
+
+    /** Waits until the output contains the pattern, and returns group 1 of the first match. */
+    String awaitMatch(String what, Duration limit, Pattern pattern) {
+        Supplier<List<MatchResult>> matches = () -> pattern.matcher(output()).results().toList();
+        return Await.until(what, limit, matches, found -> !found.isEmpty()).getFirst().group(1);
     }
 
     /** Waits for the program to exit with any code, and returns its output. */

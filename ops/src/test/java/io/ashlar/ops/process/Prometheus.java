@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -80,7 +78,7 @@ final class Prometheus implements AutoCloseable {
                                 targets(daemons, "server"),
                                 targets(daemons, "metadata"),
                                 targets(daemons, "runner")));
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + LocalCluster.freePort();
         Program program =
                 Program.start(
                         List.of(
@@ -89,7 +87,7 @@ final class Prometheus implements AutoCloseable {
                                 "--storage.tsdb.path=" + scratch.resolve("data"),
                                 "--web.listen-address=" + address));
         Prometheus prometheus = new Prometheus(address, program);
-        Await.until("Prometheus answers", LIMIT, prometheus::answers, yes -> yes);
+        Await.until("Prometheus answers", LIMIT, prometheus::answers);
         return prometheus;
     }
 
@@ -99,12 +97,6 @@ final class Prometheus implements AutoCloseable {
                 .filter(daemon -> daemon.getKey().startsWith(role))
                 .forEach(daemon -> targets.add('"' + daemon.getValue().asText() + '"'));
         return targets;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private boolean answers() {

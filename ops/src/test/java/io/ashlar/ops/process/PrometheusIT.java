@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,7 +68,7 @@ class PrometheusIT {
                                 "--runners=1",
                                 "--device-bytes=" + 96 * MIB);
                 Prometheus prometheus = Prometheus.start(scratch, cluster.env().get("metrics"))) {
-            cluster.ashlar("volume", "create", "db", "--size", "16MiB");
+            cluster.createVolume("db", "16MiB");
             String store = scratch.resolve("store").toString();
             Files.createDirectory(Path.of(store));
             cluster.ashlar(
@@ -137,7 +135,7 @@ class PrometheusIT {
     }
 
     private static void fillTheDevices(LocalCluster cluster, Prometheus prometheus) {
-        cluster.ashlar("volume", "create", "ballast", "--size", "96MiB");
+        cluster.createVolume("ballast", "96MiB");
         String ballast = cluster.uri("server-2", "ballast");
         try (Program fill = Program.start(List.of("/usr/bin/python3", "-c", FILL, ballast))) {
             prometheus.awaitEventuallyFiring(
@@ -182,16 +180,13 @@ class PrometheusIT {
      * Returns the metrics that the page lists, without prefix, in the first column of its tables.
      */
     private static Set<String> named() {
-        try {
-            return Files.readAllLines(Path.of("docs", "reference/metrics.md")).stream()
-                    .filter(line -> line.startsWith("| `"))
-                    .map(line -> line.split("\\|", 3)[1])
-                    .flatMap(cell -> METRIC.matcher(cell).results())
-                    .map(found -> "ashlar_" + found.group(1))
-                    .collect(Collectors.toSet());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return TestFiles.read(Path.of("docs", "reference/metrics.md"))
+                .lines()
+                .filter(line -> line.startsWith("| `"))
+                .map(line -> line.split("\\|", 3)[1])
+                .flatMap(cell -> METRIC.matcher(cell).results())
+                .map(found -> "ashlar_" + found.group(1))
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -227,7 +222,7 @@ class PrometheusIT {
     private static String volumeOfOneMirror(LocalCluster cluster, String notAt) {
         for (int i = 1; ; i++) {
             String name = "single-" + i;
-            cluster.ashlar("volume", "create", name, "--size", "1MiB", "--mirrors", "1");
+            cluster.createVolume(name, "1MiB", "--mirrors", "1");
             String server = cluster.volume(name).mirrors().getFirst().server();
             if (!server.equals(notAt)) {
                 return server;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,8 +41,7 @@ final class ReleasedData {
     /** Writes a file with one master key. */
     static Path masterKeys(Path directory) throws IOException {
         Path keys = directory.resolve("master.keys");
-        Files.writeString(keys, "2026 " + "0123456789abcdef".repeat(4) + "\n");
-        return Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+        return TestFiles.writeKey(keys, "2026 " + "0123456789abcdef".repeat(4));
     }
 
     /** Uses the released command line; the cluster's servers must have these master keys. */
@@ -127,7 +125,7 @@ final class ReleasedData {
     }
 
     static void assertIdentical(String image, String copy) {
-        Program.run(LIMIT, "qemu-img", "compare", "-f", "raw", "-F", "raw", image, copy);
+        Clients.compareRaw(LIMIT, image, copy);
     }
 
     private void fill(String volume) throws IOException {
@@ -135,7 +133,7 @@ final class ReleasedData {
         new Random(volume.hashCode()).nextBytes(content);
         Path image = Files.write(directory.resolve(volume + ".img"), content);
         images.put(volume, image);
-        Program.run(LIMIT, "nbdcopy", "--flush", image.toString(), cluster.uri("server-1", volume));
+        Clients.copyAndFlush(LIMIT, image.toString(), cluster.uri("server-1", volume));
     }
 
     /** Applies {@code qemu-io} commands to the volume and to its image. */

@@ -15,12 +15,9 @@ import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.daemon.ServerProcess;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,9 +54,7 @@ final class RestoredServerTest {
     @BeforeEach
     void start() throws IOException {
         new Random(1).nextBytes(content);
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            metadata = new HostPort("127.0.0.1", probe.getLocalPort());
-        }
+        metadata = new HostPort("127.0.0.1", LocalCluster.freePort());
         peer = MetadataPeer.start(PeerConfig.of("m", "m@" + metadata, directory.resolve("m")));
         startServer();
     }
@@ -224,14 +219,7 @@ final class RestoredServerTest {
     }
 
     private BulkClient attach(String volume) {
-        return BulkClient.attach(
-                new BulkExport(
-                        List.of(server.nbd()),
-                        volume,
-                        Optional.empty(),
-                        () -> {},
-                        BulkExport.PATIENCE),
-                List.of());
+        return Clients.attach(List.of(server.nbd()), volume);
     }
 
     private void write(String volume, long offset) {

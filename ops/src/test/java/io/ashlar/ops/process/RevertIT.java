@@ -34,7 +34,7 @@ class RevertIT {
 
     @Test
     void whatChangedIsWrittenBackAndNothingIsLost(LocalCluster cluster) {
-        cluster.ashlar("volume", "create", "data", "--size", "8MiB");
+        cluster.createVolume("data", "8MiB");
         byte[] monday = new byte[SIZE];
         new Random(3).nextBytes(monday);
         Arrays.fill(monday, 5 << 20, 6 << 20, (byte) 0);
@@ -50,8 +50,7 @@ class RevertIT {
             assertTrue(refused.contains("detach its clients"), refused);
         }
         JsonNode reverted =
-                LocalCluster.json(
-                        cluster.ashlar("snapshot", "revert", "data@monday", "--yes", "-o", "json"));
+                cluster.ashlarJson("snapshot", "revert", "data@monday", "--yes", "-o", "json");
         assertEquals(12288 + 4096, reverted.get("bytes").asLong());
         assertArrayEquals(monday, content(cluster, "data"));
 
@@ -64,7 +63,7 @@ class RevertIT {
     @Test
     void revertAndOverwriteWorkAfterALossAndClientsAreStillTold(
             LocalCluster cluster, @TempDir Path store) {
-        cluster.ashlar("volume", "create", "data", "--size", "8MiB");
+        cluster.createVolume("data", "8MiB");
         byte[] monday = new byte[SIZE];
         Arrays.fill(monday, 0, 8192, (byte) 1);
         try (BulkClient client = cluster.attach("server-1", "data")) {

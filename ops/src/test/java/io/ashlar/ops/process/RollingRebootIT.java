@@ -42,7 +42,7 @@ class RollingRebootIT {
         try (LocalCluster cluster =
                 LocalCluster.start("rolling-reboot", "--servers=4", "--metrics")) {
             cluster.ashlar("settings", "--repair-after", "1");
-            cluster.ashlar("volume", "create", "db", "--size", DATA_BYTES + "");
+            cluster.createVolume("db", DATA_BYTES + "");
             Program.run(
                     LIMIT,
                     Writer.PYTHON,

@@ -19,7 +19,7 @@ class ScheduleIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static List<String> snapshots(LocalCluster cluster, String volume) {
-        JsonNode all = LocalCluster.json(cluster.ashlar("snapshot", "list", volume, "-o", "json"));
+        JsonNode all = cluster.ashlarJson("snapshot", "list", volume, "-o", "json");
         List<String> taken = new ArrayList<>();
         for (JsonNode snapshot : all.get("snapshots")) {
             if (snapshot.get("state").asText().equals("taken")) {
@@ -31,8 +31,8 @@ class ScheduleIT {
 
     @Test
     void snapshotsComeAndGoByThemselves(LocalCluster cluster) {
-        cluster.ashlar("volume", "create", "tables", "--size", "8MiB");
-        cluster.ashlar("volume", "create", "journal", "--size", "8MiB");
+        cluster.createVolume("tables", "8MiB");
+        cluster.createVolume("journal", "8MiB");
         cluster.ashlar("snapshot", "create", "tables@mine");
         cluster.ashlar("snapshot", "schedule", "tables,journal", "--every", "2s", "--keep", "3");
         List<String> first =

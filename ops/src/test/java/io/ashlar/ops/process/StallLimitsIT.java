@@ -44,7 +44,7 @@ class StallLimitsIT {
     @BeforeEach
     void createVolume() {
         Writer.require();
-        CLUSTER.ashlar("volume", "create", "log", "--size", "64MiB");
+        CLUSTER.createVolume("log", "64MiB");
     }
 
     @AfterEach

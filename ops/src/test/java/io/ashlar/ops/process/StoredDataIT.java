@@ -144,7 +144,7 @@ class StoredDataIT {
         }
         assertTables(release);
         for (String target : List.of(file("expected/base"), cluster.uri("server-2", "base"))) {
-            Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", "write -P 7 1024k 8k", target);
+            Clients.qemuIo(LIMIT, target, "write -P 7 1024k 8k");
         }
         assertIdentical(file("expected/base"), cluster.uri("server-1", "base"));
         cluster.awaitInSync("base", LIMIT);

@@ -63,7 +63,7 @@ class TlsIT {
             Await.until(
                     "three mirrors are in sync",
                     LIMIT,
-                    () -> LocalCluster.json(cluster.ashlar(show)).get("mirrors"),
+                    () -> cluster.ashlarJson(show).get("mirrors"),
                     mirrors ->
                             mirrors.size() == 3
                                     && mirrors.valueStream()
@@ -97,9 +97,7 @@ class TlsIT {
                 daemons + " certificates expire soon",
                 LIMIT,
                 () ->
-                        LocalCluster.json(
-                                        cluster.ashlar(
-                                                "--tls", tls, "server", "list", "-o", "json"))
+                        cluster.ashlarJson("--tls", tls, "server", "list", "-o", "json")
                                 .get("problems")
                                 .findValuesAsText("kind"),
                 kinds -> Collections.frequency(kinds, "certificate-expiring") == daemons);
@@ -129,10 +127,8 @@ class TlsIT {
                                 "the three others do not reach it",
                                 LIMIT,
                                 () ->
-                                        LocalCluster.json(
-                                                cluster.ashlar(
-                                                        "--tls", tls, "server", "list", "-o",
-                                                        "json")),
+                                        cluster.ashlarJson(
+                                                "--tls", tls, "server", "list", "-o", "json"),
                                 seen ->
                                         seen.findValues("unreached").stream()
                                                         .filter(of ->

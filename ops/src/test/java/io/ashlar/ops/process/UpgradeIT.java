@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.Version;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +65,7 @@ class UpgradeIT {
                             : Optional.empty();
             cluster.releasedAshlar("volume", "create", "files", "--size", "96MiB");
             cluster.releasedAshlar("volume", "create", "log", "--size", "64MiB");
-            Program.run(LIMIT, "nbdcopy", "--flush", image, cluster.uri("server-1", "files"));
+            Clients.copyAndFlush(LIMIT, image, cluster.uri("server-1", "files"));
             try (Writer one = writer(cluster, 0, "server-1", "server-2", "server-3");
                     Writer other = writer(cluster, 8192, "server-3", "server-1", "server-2")) {
                 for (String process : order) {
@@ -97,7 +95,7 @@ class UpgradeIT {
                 check(name, other.finish());
             }
             cluster.awaitInSync("files", LIMIT);
-            cluster.ashlar("volume", "create", "new", "--size", "8MiB");
+            cluster.createVolume("new", "8MiB");
             cluster.ashlar("volume", "grow", "new", "--size", "16MiB");
             if (data.isPresent()) {
                 data.get().useAfterUpgrade();
@@ -122,7 +120,7 @@ class UpgradeIT {
         Await.until(
                 "status shows the upgrade of " + upgraded,
                 LIMIT,
-                () -> LocalCluster.json(cluster.ashlar("status", "-o", "json")),
+                () -> cluster.ashlarJson("status", "-o", "json"),
                 status ->
                         status.get("upgradeUnfinished").asBoolean() == unfinished
                                 && running(status).equals(Set.copyOf(upgraded)));
@@ -153,11 +151,7 @@ class UpgradeIT {
     /** Returns a process's command line, whose class path identifies its build. */
     private static String commandLine(LocalCluster cluster, String process) {
         String pid = cluster.env().get("pids").get(process).asText();
-        try {
-            return Files.readString(Path.of("/proc", pid, "cmdline"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return TestFiles.read(Path.of("/proc", pid, "cmdline"));
     }
 
     private static void check(String name, JsonNode summary) {

@@ -148,8 +148,7 @@ final class VolumeHistory {
     }
 
     static <T> T patiently(Supplier<T> call) {
-        return Await.until("a call succeeds", LIMIT, () -> attempt(call), Optional::isPresent)
-                .orElseThrow();
+        return Await.present("a call succeeds", LIMIT, () -> attempt(call));
     }
 
     private static <T> Optional<T> attempt(Supplier<T> call) {
