@@ -96,11 +96,7 @@ final class LossDismissal {
     private VolumeView read(VolumeId volume) {
         return switch (client.ask(new Query.ReadVolume(volume))) {
             case Answer.Volume found -> found.view();
-            case Answer.Rejected rejected ->
-                    throw new StorageException(rejected.code(), rejected.message());
-            case Answer other ->
-                    throw new StorageException(
-                            ErrorCode.UNAVAILABLE, "the metadata group answered " + other);
+            case Answer other -> throw VolumeLookup.failure(other);
         };
     }
 }

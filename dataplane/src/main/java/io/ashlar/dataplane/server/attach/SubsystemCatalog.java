@@ -125,11 +125,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
                                     new PublishedSubsystem(
                                             PublicationNqn.of(one.nqn()), one.ports()))
                             .toList();
-            case Answer.Rejected rejected ->
-                    throw new StorageException(rejected.code(), rejected.message());
-            case Answer other ->
-                    throw new StorageException(
-                            ErrorCode.UNAVAILABLE, "the metadata group answered " + other);
+            case Answer other -> throw VolumeLookup.failure(other);
         };
     }
 

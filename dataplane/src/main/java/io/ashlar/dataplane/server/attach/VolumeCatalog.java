@@ -87,11 +87,7 @@ public final class VolumeCatalog implements VolumeDirectory {
     private Answer.Volumes page(Query.ListVolumes query) {
         return switch (client.ask(query)) {
             case Answer.Volumes page -> page;
-            case Answer.Rejected rejected ->
-                    throw new StorageException(rejected.code(), rejected.message());
-            case Answer other ->
-                    throw new StorageException(
-                            ErrorCode.UNAVAILABLE, "the metadata group answered " + other);
+            case Answer other -> throw VolumeLookup.failure(other);
         };
     }
 

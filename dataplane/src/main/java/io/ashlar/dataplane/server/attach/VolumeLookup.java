@@ -188,4 +188,12 @@ public final class VolumeLookup<K> {
             use.accept(answer);
         });
     }
+
+    /** Converts a rejection or an unexpected answer into an exception. */
+    static StorageException failure(Answer answer) {
+        return answer instanceof Answer.Rejected rejected
+                ? new StorageException(rejected.code(), rejected.message())
+                : new StorageException(
+                        ErrorCode.UNAVAILABLE, "the metadata group answered " + answer);
+    }
 }
