@@ -3,8 +3,6 @@ package io.ashlar.metadata.raft.transport;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.codec.MarkCodec;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -30,20 +28,14 @@ public final class AddresseeCheck {
 
     /** Wraps the server, to check incoming requests. */
     public static RaftServer around(RaftServer server) {
-        return (RaftServer)
-                Proxy.newProxyInstance(
-                        RaftServer.class.getClassLoader(),
-                        new Class<?>[] {RaftServer.class},
-                        (_, method, arguments) -> {
-                            if (arguments != null && arguments[0] != null) {
-                                check(server, arguments[0]);
-                            }
-                            try {
-                                return method.invoke(server, arguments);
-                            } catch (InvocationTargetException e) {
-                                throw e.getCause();
-                            }
-                        });
+        return Proxies.of(
+                RaftServer.class,
+                (_, method, arguments) -> {
+                    if (arguments != null && arguments[0] != null) {
+                        check(server, arguments[0]);
+                    }
+                    return Proxies.forward(server, method, arguments);
+                });
     }
 
     static void check(RaftServer server, Object request) throws IOException {

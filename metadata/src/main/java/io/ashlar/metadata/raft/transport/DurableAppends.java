@@ -4,9 +4,7 @@ import io.ashlar.metadata.raft.protocol.Group;
 import io.ashlar.metadata.raft.storage.ReceivedSnapshots;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -31,11 +29,7 @@ public final class DurableAppends implements InvocationHandler {
     }
 
     public static RaftServer of(RaftServer peer) {
-        return (RaftServer)
-                Proxy.newProxyInstance(
-                        RaftServer.class.getClassLoader(),
-                        new Class<?>[] {RaftServer.class},
-                        new DurableAppends(peer));
+        return Proxies.of(RaftServer.class, new DurableAppends(peer));
     }
 
     @Override
@@ -45,14 +39,10 @@ public final class DurableAppends implements InvocationHandler {
             forget();
             return snapshots.install(request);
         }
-        try {
-            return method.getName().equals("appendEntriesAsync")
-                            && arguments[0] instanceof AppendEntriesRequestProto request
-                    ? answer(request).thenCompose(this::withTrueCommitIndex)
-                    : method.invoke(peer, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
+        return method.getName().equals("appendEntriesAsync")
+                        && arguments[0] instanceof AppendEntriesRequestProto request
+                ? answer(request).thenCompose(this::withTrueCommitIndex)
+                : Proxies.forward(peer, method, arguments);
     }
 
     private CompletableFuture<AppendEntriesReplyProto> answer(AppendEntriesRequestProto request)

@@ -4,7 +4,6 @@ import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -88,11 +87,7 @@ public final class ElectionGuard {
 
     /** Wraps the transport through which Ratis requests votes. */
     public GrpcServices around(GrpcServices transport, RaftServer server) {
-        return (GrpcServices)
-                Proxy.newProxyInstance(
-                        GrpcServices.class.getClassLoader(),
-                        new Class<?>[] {GrpcServices.class},
-                        new Outgoing(transport, server, rolledBack));
+        return Proxies.of(GrpcServices.class, new Outgoing(transport, server, rolledBack));
     }
 
     /** Unwraps a transport, because Ratis' log appenders cast it to its concrete class. */
@@ -112,17 +107,14 @@ public final class ElectionGuard {
                             server.getDivision(Group.ID),
                             transport,
                             (RequestVoteRequestProto) arguments[0])
-                    : pass(transport, method, arguments);
+                    : Proxies.forward(transport, method, arguments);
         }
     }
 
     /** Wraps the server, to intercept incoming requests. */
     public RaftServer around(RaftServer server) {
-        return (RaftServer)
-                Proxy.newProxyInstance(
-                        RaftServer.class.getClassLoader(),
-                        new Class<?>[] {RaftServer.class},
-                        (_, method, arguments) -> incoming(server, method, arguments));
+        return Proxies.of(
+                RaftServer.class, (_, method, arguments) -> incoming(server, method, arguments));
     }
 
     private Object incoming(RaftServer server, Method method, Object[] arguments) throws Throwable {
@@ -136,15 +128,7 @@ public final class ElectionGuard {
             case "transferLeadership", "transferLeadershipAsync" -> lease.suspend();
             default -> {}
         }
-        return pass(server, method, arguments);
-    }
-
-    private static Object pass(Object target, Method method, Object[] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
-        }
+        return Proxies.forward(server, method, arguments);
     }
 
     private void append(RaftServer server, AppendEntriesRequestProto request) throws IOException {

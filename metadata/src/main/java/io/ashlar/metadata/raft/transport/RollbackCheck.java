@@ -8,8 +8,6 @@ import io.ashlar.metadata.codec.MarkCodec.Trailer;
 import io.ashlar.metadata.raft.protocol.Generation;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -70,20 +68,14 @@ public final class RollbackCheck {
 
     /** Wraps the server, to check incoming client requests. */
     public RaftServer around(RaftServer server) {
-        return (RaftServer)
-                Proxy.newProxyInstance(
-                        RaftServer.class.getClassLoader(),
-                        new Class<?>[] {RaftServer.class},
-                        (_, method, arguments) -> {
-                            if (method.getName().equals("submitClientRequestAsync")) {
-                                return submit(server, server, (RaftClientRequest) arguments[0]);
-                            }
-                            try {
-                                return method.invoke(server, arguments);
-                            } catch (InvocationTargetException e) {
-                                throw e.getCause();
-                            }
-                        });
+        return Proxies.of(
+                RaftServer.class,
+                (_, method, arguments) -> {
+                    if (method.getName().equals("submitClientRequestAsync")) {
+                        return submit(server, server, (RaftClientRequest) arguments[0]);
+                    }
+                    return Proxies.forward(server, method, arguments);
+                });
     }
 
     /** Passes a request on to {@code next}, unless it is refused. */
