@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -138,8 +139,8 @@ public record Agenda(
             return;
         }
         for (ExtentId extent : extents) {
-            for (MirrorId mirror : tables.extents().get(extent).orElseThrow().mirrors()) {
-                servers.remove(tables.locations().get(mirror).orElseThrow().server());
+            for (MirrorId mirror : tables.extents().require(extent).mirrors()) {
+                servers.remove(Views.serverOf(tables, mirror));
             }
         }
     }

@@ -36,7 +36,6 @@ import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -128,7 +127,7 @@ public final class Chronicle {
         long first = range.first();
         long bytes = range.bytes() + numbered.bytes();
         while (numbered.number() - first >= MOST_ROWS || bytes > MOST_BYTES) {
-            NewsRow oldest = tables.news().get(first).orElseThrow();
+            NewsRow oldest = tables.news().require(first);
             OlderClusterEvents.keepIfImportant(tables, oldest);
             bytes -= oldest.bytes();
             tables.news().remove(first);
@@ -356,9 +355,7 @@ public final class Chronicle {
     /** Records the deletion of a snapshot, unless it was only planned and never taken. */
     private Supplier<List<NewsRow>> snapshot(Event.SnapshotDeleted e) {
         List<NewsRow> news =
-                tables
-                        .snapshots()
-                        .get(new SnapshotKey(e.volume(), e.snapshot()))
+                Views.snapshot(tables, e.volume(), e.snapshot())
                         .filter(SnapshotRow::taken)
                         .map(snapshot ->
                                 row(
@@ -389,11 +386,7 @@ public final class Chronicle {
 
     private Supplier<List<NewsRow>> snapshot(
             NewsKind kind, VolumeId volume, SnapshotId id, String text) {
-        String name =
-                tables.snapshots()
-                        .get(new SnapshotKey(volume, id))
-                        .map(SnapshotRow::name)
-                        .orElse("");
+        String name = Views.snapshot(tables, volume, id).map(SnapshotRow::name).orElse("");
         return () -> List.of(row(kind, name(volume), "", name, 0, text));
     }
 
@@ -450,7 +443,7 @@ public final class Chronicle {
 
     private Supplier<List<NewsRow>> slow(Event.DeviceSlowChanged e) {
         return () -> {
-            DeviceRow device = tables.devices().get(e.device()).orElseThrow();
+            DeviceRow device = tables.devices().require(e.device());
             return List.of(
                     row(
                             e.slow() ? NewsKind.DEVICE_SLOW : NewsKind.DEVICE_NO_LONGER_SLOW,
@@ -500,7 +493,7 @@ public final class Chronicle {
     private List<NewsRow> changed(Map<ExtentId, ExtentRow> before) {
         Map<Moved, Long> moved = new LinkedHashMap<>();
         for (ExtentRow old : before.values()) {
-            ExtentRow now = tables.extents().get(old.id()).orElseThrow();
+            ExtentRow now = tables.extents().require(old.id());
             if (now.setVersion() == old.setVersion()) {
                 continue; // refused, or the set did not change
             }

@@ -75,7 +75,7 @@ final class ExtentRepair {
     }
 
     Optional<Command> plan(ExtentRow row) {
-        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        VolumeRow volume = tables.volumes().require(row.volume());
         int wanted = volume.policy().mirrors();
         Optional<MirrorId> cancelled =
                 row.move().filter(move -> isCancelled(row, move)).map(MirrorMove::to);
@@ -229,6 +229,6 @@ final class ExtentRepair {
     }
 
     private LocationRow at(MirrorId mirror) {
-        return tables.locations().get(mirror).orElseThrow();
+        return tables.locations().require(mirror);
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -69,8 +68,7 @@ public final class Handovers {
     private static Answer planned(TablesView tables, Observed observed, Query.WantHandover query) {
         VolumeRow volume = Views.named(tables, query.volume());
         if (LeaseRule.basis(tables, volume.lease()).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '%s' has no coordinator, so no handover is needed: the next server that a client attaches to becomes the coordinator"
                             .formatted(volume.name()));
         }
@@ -79,23 +77,18 @@ public final class Handovers {
                 query.to()
                         .or(() -> target(tables, observed, volume, from))
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.UNAVAILABLE,
+                                Refusal.unavailable(
                                         "no other server can take volume '%s': it must be alive, reachable, not draining and not in maintenance mode, and have the volume's master key if there is one"
                                                 .formatted(volume.name())));
         ServerRow row =
                 tables.servers()
                         .get(to)
-                        .orElseThrow(
-                                () -> new Refusal(ErrorCode.NOT_FOUND, "no server '" + to + "'"));
+                        .orElseThrow(() -> Refusal.notFound("no server '" + to + "'"));
         if (row.state() != ServerState.ALIVE) {
-            throw new Refusal(
-                    ErrorCode.UNAVAILABLE,
-                    "server '%s' is not alive; choose another".formatted(to));
+            throw Refusal.unavailable("server '%s' is not alive; choose another".formatted(to));
         }
         if (row.inMaintenance() && !to.equals(from)) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "server '%s' is in maintenance mode; choose another".formatted(to));
         }
         KeyHolders.check(observed.reports(), volume, to);
@@ -107,9 +100,9 @@ public final class Handovers {
             TablesView tables, Observed observed, VolumeRow volume, ServerId from) {
         Set<ServerId> mirrors = new HashSet<>();
         for (var id : volume.extents()) {
-            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            ExtentRow extent = tables.extents().require(id);
             for (var mirror : extent.inSync()) {
-                mirrors.add(tables.locations().get(mirror).orElseThrow().server());
+                mirrors.add(Views.serverOf(tables, mirror));
             }
         }
         List<ServerRow> eligible =

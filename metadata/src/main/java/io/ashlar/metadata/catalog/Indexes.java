@@ -142,10 +142,10 @@ public final class Indexes {
     /** Re-indexes all extents after the required number of mirrors changed. */
     private void settleAll(VolumeRow volume) {
         for (ExtentId id : volume.extents()) {
-            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            ExtentRow extent = tables.extents().require(id);
             settle(volume, extent);
             for (MirrorId mirror : extent.mirrors()) {
-                LocationRow at = tables.locations().get(mirror).orElseThrow();
+                LocationRow at = tables.locations().require(mirror);
                 tables.placed().put(placed(at), extentAt(at));
             }
         }
@@ -222,7 +222,7 @@ public final class Indexes {
     }
 
     private VolumeExtent extentAt(LocationRow row) {
-        VolumeId id = tables.extents().get(row.extent()).orElseThrow().volume();
+        VolumeId id = tables.extents().require(row.extent()).volume();
         return new VolumeExtent(id, row.extent(), volume(id).policy().mirrors());
     }
 
@@ -230,7 +230,7 @@ public final class Indexes {
         VolumeRow row =
                 cachedVolume
                         .filter(last -> last.id().equals(id))
-                        .orElseGet(() -> tables.volumes().get(id).orElseThrow());
+                        .orElseGet(() -> tables.volumes().require(id));
         cachedVolume = Optional.of(row);
         return row;
     }
@@ -284,7 +284,7 @@ public final class Indexes {
                         SnapshotHeir.first(first),
                         SnapshotHeir.last(last),
                         (_, clone) -> clones.add(clone));
-        clones.forEach(clone -> settleFirst(tables.volumes().get(clone).orElseThrow()));
+        clones.forEach(clone -> settleFirst(tables.volumes().require(clone)));
     }
 
     private static <K, V> void replace(

@@ -69,7 +69,7 @@ final class MoveWatch {
         MirrorMove move = row.move().orElseThrow();
         DeviceRow target = Views.device(tables, move.to());
         ServerReport report = reports.getOrDefault(target.server(), ServerReport.NONE);
-        VolumePolicy policy = tables.volumes().get(row.volume()).orElseThrow().policy();
+        VolumePolicy policy = tables.volumes().require(row.volume()).policy();
         return hasStalled(row.volume(), move.to(), report, now)
                 || target.draining()
                 || target.state() == DeviceState.FAILED

@@ -38,8 +38,7 @@ final class QuotaCheckQueue {
             if (!waiting.containsKey(row.id())) {
                 long volumes =
                         StorageQuotaRule.limitedPrefixes(tables, tokens, row).stream()
-                                .mapToLong(prefix ->
-                                        tables.prefixUsage().get(prefix).orElseThrow().volumes())
+                                .mapToLong(prefix -> tables.prefixUsage().require(prefix).volumes())
                                 .sum();
                 if (volumes > 0) {
                     waiting.put(row.id(), volumes * NANOS_PER_VOLUME);

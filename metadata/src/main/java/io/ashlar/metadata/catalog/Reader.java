@@ -236,7 +236,7 @@ public final class Reader {
         int most = Math.clamp(q.most(), 0, MAX_CLUSTER_EVENTS);
         List<NewsRow> rows = new ArrayList<>();
         for (long i = from; i < range.next() && rows.size() < most; i++) {
-            rows.add(tables.news().get(i).orElseThrow());
+            rows.add(tables.news().require(i));
         }
         return new Answer.News(rows, from + rows.size());
     }

@@ -5,9 +5,8 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.HashMap;
@@ -43,9 +42,7 @@ public final class Reconnects {
             return new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume '" + query.volume() + "'");
         }
         List<ServerId> awaited =
-                tables.servers().rows().stream()
-                        .filter(row -> row.state() == ServerState.ALIVE)
-                        .map(ServerRow::id)
+                Views.liveServers(tables).stream()
                         .filter(server ->
                                 !reports.getOrDefault(server, ServerReport.NONE)
                                         .reconnected()

@@ -89,7 +89,7 @@ final class RepairSpace {
             }
             Set<DeviceId> missing = new Availability(tables, leader.cutOff()).missing();
             for (LocationRow at : stopped) {
-                ExtentRow row = tables.extents().get(at.extent()).orElseThrow();
+                ExtentRow row = tables.extents().require(at.extent());
                 boolean awaited = Availability.writesWait(tables, row, missing);
                 if (!row.inSync().contains(at.mirror())
                         && Availability.copies(tables, row, missing) > 0

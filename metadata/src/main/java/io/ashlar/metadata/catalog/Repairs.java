@@ -154,7 +154,7 @@ public final class Repairs {
         /** Plans an extent ahead of the others if it has only one copy left. */
         void ifLastCopy(ExtentId extent) {
             if (due.size() < MAX_PLANS_PER_PASS
-                    && repair.hasOneCopy(tables.extents().get(extent).orElseThrow())) {
+                    && repair.hasOneCopy(tables.extents().require(extent))) {
                 plan(extent);
             }
         }
@@ -178,7 +178,7 @@ public final class Repairs {
 
         private void plan(ExtentId extent) {
             if (seen.add(extent)) {
-                repair.plan(tables.extents().get(extent).orElseThrow()).ifPresent(due::add);
+                repair.plan(tables.extents().require(extent)).ifPresent(due::add);
             }
         }
     }

@@ -10,7 +10,6 @@ import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -163,8 +162,7 @@ public final class Schedules {
         Set<SnapshotId> found = new HashSet<>();
         tables.planned()
                 .scan((id, volume) -> {
-                    SnapshotRow row =
-                            tables.snapshots().get(new SnapshotKey(volume, id)).orElseThrow();
+                    SnapshotRow row = Views.snapshot(tables, volume, id).orElseThrow();
                     found.add(id);
                     // Measure the timeout from when this leader first saw the snapshot, because
                     // wall clocks may be wrong.

@@ -40,8 +40,8 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
                     unsettled.add(id);
                     count.check(
                             tables,
-                            tables.volumes().get(volume).orElseThrow(),
-                            tables.extents().get(id).orElseThrow(),
+                            tables.volumes().require(volume),
+                            tables.extents().require(id),
                             missing);
                 });
         // An extent that is not in the unsettled index has the required number of mirrors, all in

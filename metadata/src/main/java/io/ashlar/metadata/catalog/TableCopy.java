@@ -440,10 +440,7 @@ public final class TableCopy {
 
     private static long bytes(Tables tables, LocationRow at) {
         check(
-                tables.devices()
-                        .get(at.device())
-                        .filter(device -> device.server().equals(at.server()))
-                        .isPresent(),
+                Views.deviceOnServer(tables, at.device(), at.server()).isPresent(),
                 () ->
                         "mirror "
                                 + at.mirror()
@@ -460,7 +457,7 @@ public final class TableCopy {
                 extent.isPresent(),
                 () -> "mirror " + at.mirror() + " does not belong to extent " + at.extent());
         ExtentRow row = extent.orElseThrow();
-        return tables.volumes().get(row.volume()).orElseThrow().extentSize(row.index());
+        return tables.volumes().require(row.volume()).extentSize(row.index());
     }
 
     private static void complete(Tables tables, Counters next, SnapshotRow snapshot) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.table;
 
+import io.ashlar.common.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,12 @@ public interface TableView<K, V> {
 
     /** Returns the row with this key, if it exists. */
     Optional<V> get(K key);
+
+    /** Returns the row with this key, which must exist. */
+    @Internal
+    default V require(K key) {
+        return get(key).orElseThrow();
+    }
 
     /** Visits all rows in the order of their keys. */
     void scan(BiConsumer<? super K, ? super V> visitor);

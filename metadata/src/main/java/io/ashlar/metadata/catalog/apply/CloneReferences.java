@@ -37,7 +37,7 @@ final class CloneReferences {
     /** Adds a reference to the parent snapshot, if there is one. */
     static void acquire(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
-            SnapshotRow row = tables.snapshots().get(from.key()).orElseThrow();
+            SnapshotRow row = tables.snapshots().require(from.key());
             tables.snapshots().put(row.key(), row.withHeirs(row.heirs() + 1));
         });
     }
@@ -45,7 +45,7 @@ final class CloneReferences {
     /** Drops a reference to the parent snapshot, if there is one. */
     static void release(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
-            SnapshotRow row = tables.snapshots().get(from.key()).orElseThrow();
+            SnapshotRow row = tables.snapshots().require(from.key());
             SnapshotRow now = row.withHeirs(row.heirs() - 1);
             tables.snapshots().put(row.key(), now);
             if (now.deleted()) {
@@ -63,7 +63,7 @@ final class CloneReferences {
             HoldChanges.forget(tables, each.key());
             SnapshotRow now = each.asDeleted();
             tables.snapshots().put(each.key(), now);
-            releaseName(tables, tables.volumes().get(each.volume()).orElseThrow());
+            releaseName(tables, tables.volumes().require(each.volume()));
             removeIfUnused(tables, now);
         }
     }
@@ -82,7 +82,7 @@ final class CloneReferences {
         }
         SnapshotChanges.end(tables, List.of(row));
         release(tables, row.origin());
-        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        VolumeRow volume = tables.volumes().require(row.volume());
         if (volume.deleted()) {
             removeIfUnused(tables, volume);
         }

@@ -105,7 +105,7 @@ final class DeletionChanges {
                 }
             }
         }
-        VolumeRow before = tables.volumes().get(volume.id()).orElseThrow();
+        VolumeRow before = tables.volumes().require(volume.id());
         VolumeRow fenced =
                 before.published(
                         new Publications(before.publications().changes(), List.of())
@@ -123,7 +123,7 @@ final class DeletionChanges {
         if (row.isEmpty() || RenameRule.isTaken(tables, e.name(), e.volume())) {
             return new Stale("volume " + e.volume() + " or the name '" + e.name() + "' changed");
         }
-        VolumeRow before = tables.volumes().get(e.volume()).orElseThrow();
+        VolumeRow before = tables.volumes().require(e.volume());
         if (Views.hasName(tables, before)) {
             tables.names().remove(before.name());
             QuotaRule.charge(tables, before.name(), -before.sizeBytes(), -1);
@@ -146,8 +146,7 @@ final class DeletionChanges {
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " was undeleted or purged meanwhile");
         }
-        deletePermanently(
-                tables, tables.volumes().get(e.volume()).orElseThrow(), row.get().keepSnapshots());
+        deletePermanently(tables, tables.volumes().require(e.volume()), row.get().keepSnapshots());
         return DONE;
     }
 

@@ -61,7 +61,7 @@ final class DrillChanges {
                                 row.state()
                                         .start(
                                                 runner,
-                                                tables.runners().get(runner).orElseThrow().name(),
+                                                tables.runners().require(runner).name(),
                                                 e.atMillis())));
     }
 
@@ -119,8 +119,7 @@ final class DrillChanges {
     private static DrillRow withoutVolume(Tables tables, DrillRow row) {
         row.volume()
                 .ifPresent(volume ->
-                        VolumeChanges.remove(
-                                tables, tables.volumes().get(volume.id()).orElseThrow()));
+                        VolumeChanges.remove(tables, tables.volumes().require(volume.id())));
         return row.withVolume(Optional.empty());
     }
 

@@ -23,7 +23,7 @@ final class LossReports {
                 && writers.size() == 1
                 && Publications.isHost(writers.getFirst().node())
                 && before.publications().of(writers.getFirst().node()).isEmpty()) {
-            before.extents().forEach(id -> end(tables, tables.extents().get(id).orElseThrow()));
+            before.extents().forEach(id -> end(tables, tables.extents().require(id)));
         }
     }
 

@@ -36,7 +36,7 @@ final class MemberChanges {
             return new Answer.MemberResult(false, 0, List.of());
         }
         ExtentRow row = found.get();
-        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        VolumeRow volume = tables.volumes().require(row.volume());
         long leaseEpoch = volume.lease().epoch();
         // Epoch 0 is never granted.
         if (leaseEpoch == 0

@@ -30,12 +30,12 @@ final class MirrorChanges {
             return new Stale("extent " + e.extent() + ", a device or the id counters changed");
         }
         ExtentRow row = found.get();
-        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        VolumeRow volume = tables.volumes().require(row.volume());
         long bytes = volume.extentSize(row.index());
         for (MirrorId mirror : row.mirrors()) {
             if (!e.mirrors().contains(mirror)) {
-                LocationRow gone = tables.locations().get(mirror).orElseThrow();
-                Usage usage = tables.usage().get(gone.device()).orElseThrow();
+                LocationRow gone = tables.locations().require(mirror);
+                Usage usage = tables.usage().require(gone.device());
                 tables.usage().put(gone.device(), usage.minus(bytes));
                 tables.locations().remove(mirror);
             }

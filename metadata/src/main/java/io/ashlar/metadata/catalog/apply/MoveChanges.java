@@ -31,11 +31,9 @@ final class MoveChanges {
         }
         for (Event.MovesStarted.Start start : e.starts()) {
             LocationRow added = start.added();
-            ExtentRow row = tables.extents().get(added.extent()).orElseThrow();
+            ExtentRow row = tables.extents().require(added.extent());
             MirrorChanges.add(
-                    tables,
-                    added,
-                    tables.volumes().get(row.volume()).orElseThrow().extentSize(row.index()));
+                    tables, added, tables.volumes().require(row.volume()).extentSize(row.index()));
             tables.extents()
                     .put(
                             row.id(),

@@ -73,8 +73,7 @@ public final class Receipts {
     }
 
     private static boolean isExpired(Tables tables, ReceiptNumber number, long nowMillis) {
-        return nowMillis - tables.receipts().get(key(tables, number)).orElseThrow().atMillis()
-                >= KEEP_MILLIS;
+        return nowMillis - tables.receipts().require(key(tables, number)).atMillis() >= KEEP_MILLIS;
     }
 
     private static void remove(Tables tables, ReceiptNumber number) {
@@ -83,6 +82,6 @@ public final class Receipts {
     }
 
     private static TokenKey key(Tables tables, ReceiptNumber number) {
-        return new TokenKey(number.token(), tables.receiptOrder().get(number).orElseThrow());
+        return new TokenKey(number.token(), tables.receiptOrder().require(number));
     }
 }

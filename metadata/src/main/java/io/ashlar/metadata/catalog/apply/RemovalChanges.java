@@ -25,10 +25,7 @@ final class RemovalChanges {
     private RemovalChanges() {}
 
     static ApplyResult server(Tables tables, Event.ServerRemoved e) {
-        List<DeviceRow> devices =
-                tables.devices().rows().stream()
-                        .filter(d -> d.server().equals(e.server()))
-                        .toList();
+        List<DeviceRow> devices = Views.devicesOf(tables, e.server()).toList();
         if (tables.servers()
                         .get(e.server())
                         .filter(row -> row.state() == ServerState.EXPIRED)
@@ -45,7 +42,7 @@ final class RemovalChanges {
                         ServerVolume.last(e.server()),
                         (key, _) -> held.add(key.volume()));
         for (VolumeId id : held) {
-            VolumeRow volume = tables.volumes().get(id).orElseThrow();
+            VolumeRow volume = tables.volumes().require(id);
             Lease free = new Lease(volume.lease().epoch(), Optional.empty());
             tables.volumes().put(id, volume.withLease(free));
         }
@@ -56,9 +53,7 @@ final class RemovalChanges {
     }
 
     static ApplyResult device(Tables tables, Event.DeviceRemoved e) {
-        if (tables.devices()
-                        .get(e.device())
-                        .filter(row -> row.server().equals(e.server()))
+        if (Views.deviceOnServer(tables, e.device(), e.server())
                         .filter(row -> row.state() == DeviceState.FAILED)
                         .isEmpty()
                 || Views.holdsMirrors(tables, e.device())) {

@@ -250,7 +250,7 @@ final class ReplicationChanges {
                     .forEach(id ->
                             CloneReferences.delete(
                                     tables,
-                                    tables.volumes().get(id).orElseThrow(),
+                                    tables.volumes().require(id),
                                     /* keepSnapshots= */ true));
         }
         return DONE;

@@ -72,7 +72,7 @@ final class RewriteChanges {
         if (e.end() == RewriteRow.End.FINISHED) {
             tables.requests().put(row.get().id(), e.volume());
         }
-        remove(tables, tables.volumes().get(e.volume()).orElseThrow());
+        remove(tables, tables.volumes().require(e.volume()));
         return new Applied(new Answer.Done());
     }
 

@@ -39,7 +39,7 @@ final class RollbackChanges {
                     });
         }
         for (VolumeId id : volumes) {
-            VolumeRow volume = tables.volumes().get(id).orElseThrow();
+            VolumeRow volume = tables.volumes().require(id);
             tables.volumes()
                     .put(
                             id,

@@ -100,9 +100,9 @@ final class SavedVolumeState {
             Tables tables, VolumeId volume, DeletedVolume.Schedule saved, long atMillis) {
         long id = saved.id();
         if (tables.jobs().get(id).isPresent()) {
-            tables.jobs().put(id, tables.jobs().get(id).orElseThrow().including(volume));
+            tables.jobs().put(id, tables.jobs().require(id).including(volume));
         } else if (tables.schedules().get(id).isPresent()) {
-            tables.schedules().put(id, tables.schedules().get(id).orElseThrow().including(volume));
+            tables.schedules().put(id, tables.schedules().require(id).including(volume));
         } else {
             SelectorChanges.putSchedule(tables, id, volume, saved.settings(), atMillis);
             // A snapshot now would make the oldest one expire, which the user may have come back

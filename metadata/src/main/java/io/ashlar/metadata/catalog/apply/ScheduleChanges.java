@@ -7,10 +7,10 @@ import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
@@ -99,8 +99,7 @@ final class ScheduleChanges {
 
     static ApplyResult expired(Tables tables, Event.SnapshotExpired e) {
         Optional<SnapshotRow> row =
-                tables.snapshots()
-                        .get(new SnapshotKey(e.volume(), e.snapshot()))
+                Views.snapshot(tables, e.volume(), e.snapshot())
                         .filter(snapshot -> snapshot.schedule() != 0 && !snapshot.deleted());
         if (row.isEmpty()) {
             return new Stale(

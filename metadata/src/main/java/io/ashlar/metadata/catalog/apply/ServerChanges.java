@@ -6,6 +6,7 @@ import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.catalog.rules.NvmeSlots;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NvmePort;
@@ -90,8 +91,7 @@ final class ServerChanges {
     }
 
     static ApplyResult reported(Tables tables, Event.DeviceReported e) {
-        Optional<DeviceRow> row =
-                tables.devices().get(e.device()).filter(d -> d.server().equals(e.server()));
+        Optional<DeviceRow> row = Views.deviceOnServer(tables, e.device(), e.server());
         if (row.isEmpty()) {
             return new Stale("device " + e.device() + " is not on " + e.server());
         }
@@ -100,8 +100,7 @@ final class ServerChanges {
     }
 
     static ApplyResult classSet(Tables tables, Event.DeviceClassSet e) {
-        Optional<DeviceRow> row =
-                tables.devices().get(e.device()).filter(d -> d.server().equals(e.server()));
+        Optional<DeviceRow> row = Views.deviceOnServer(tables, e.device(), e.server());
         if (row.isEmpty()) {
             return new Stale("device " + e.device() + " is not on " + e.server());
         }

@@ -70,8 +70,7 @@ final class SnapshotChanges {
                         .get(e.volume())
                         .map(VolumeRow::lease)
                         .filter(lease -> lease.epoch() == e.epoch())
-                        .flatMap(_ ->
-                                tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot())))
+                        .flatMap(_ -> Views.snapshot(tables, e.volume(), e.snapshot()))
                         .filter(snapshot -> SnapshotGroups.mayRecordPoint(snapshot, e.epoch()));
         if (row.isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " or its volume's lease changed");
@@ -89,8 +88,7 @@ final class SnapshotChanges {
     }
 
     static ApplyResult deleted(Tables tables, Event.SnapshotDeleted e) {
-        Optional<SnapshotRow> row =
-                tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot()));
+        Optional<SnapshotRow> row = Views.snapshot(tables, e.volume(), e.snapshot());
         if (row.filter(snapshot -> !snapshot.deleted()).isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " is gone");
         }
@@ -100,8 +98,7 @@ final class SnapshotChanges {
 
     static ApplyResult published(Tables tables, Event.SnapshotPublished e) {
         Optional<SnapshotRow> row =
-                tables.snapshots()
-                        .get(new SnapshotKey(e.volume(), e.snapshot()))
+                Views.snapshot(tables, e.volume(), e.snapshot())
                         .filter(s -> !s.deleted())
                         .filter(s -> s.publications().changes() == e.next().changes() - 1);
         if (row.isEmpty()) {

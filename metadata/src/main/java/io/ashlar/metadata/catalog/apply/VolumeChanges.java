@@ -66,7 +66,7 @@ final class VolumeChanges {
         for (LocationRow location : locations) {
             tables.locations().put(location.mirror(), location);
             DeviceId device = location.device();
-            ExtentRow extent = tables.extents().get(location.extent()).orElseThrow();
+            ExtentRow extent = tables.extents().require(location.extent());
             Usage usage = tables.usage().get(device).orElse(Usage.NONE);
             tables.usage().put(device, usage.plus(volume.extentSize(extent.index())));
         }
@@ -89,10 +89,9 @@ final class VolumeChanges {
         QuotaRule.charge(tables, volume.name(), e.sizeBytes() - e.expectedBytes(), 0);
         int last = before.extents().size() - 1;
         long more = volume.extentSize(last) - before.extentSize(last);
-        for (MirrorId mirror :
-                tables.extents().get(before.extents().get(last)).orElseThrow().mirrors()) {
-            DeviceId device = tables.locations().get(mirror).orElseThrow().device();
-            tables.usage().put(device, tables.usage().get(device).orElseThrow().grown(more));
+        for (MirrorId mirror : tables.extents().require(before.extents().get(last)).mirrors()) {
+            DeviceId device = tables.locations().require(mirror).device();
+            tables.usage().put(device, tables.usage().require(device).grown(more));
         }
         tables.putCluster(
                 tables.cluster()
@@ -133,10 +132,10 @@ final class VolumeChanges {
     /** Removes a volume's rows. Its servers then delete its mirrors. */
     static void remove(Tables tables, VolumeRow volume) {
         for (ExtentId id : volume.extents()) {
-            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            ExtentRow extent = tables.extents().require(id);
             for (MirrorId mirror : extent.mirrors()) {
-                LocationRow location = tables.locations().get(mirror).orElseThrow();
-                Usage usage = tables.usage().get(location.device()).orElseThrow();
+                LocationRow location = tables.locations().require(mirror);
+                Usage usage = tables.usage().require(location.device());
                 tables.usage()
                         .put(location.device(), usage.minus(volume.extentSize(extent.index())));
                 tables.locations().remove(mirror);

@@ -154,11 +154,11 @@ final class ClusterModel {
     }
 
     ExtentRow extent(ExtentId id) {
-        return tables.extents().get(id).orElseThrow();
+        return tables.extents().require(id);
     }
 
     VolumeRow volume(VolumeId id) {
-        return volumes.computeIfAbsent(id, _ -> tables.volumes().get(id).orElseThrow());
+        return volumes.computeIfAbsent(id, _ -> tables.volumes().require(id));
     }
 
     /** Whether every metadata peer can apply the start of a move. */
@@ -239,7 +239,7 @@ final class ClusterModel {
     }
 
     private DeviceModel deviceOf(MirrorId mirror) {
-        return device(tables.locations().get(mirror).orElseThrow().device()).orElseThrow();
+        return device(tables.locations().require(mirror).device()).orElseThrow();
     }
 
     /** Returns the model of a mirror. */

@@ -42,8 +42,7 @@ public final class MoveRequests {
     public static Optional<Event> start(
             TablesView tables, LeaderView leader, Command.MoveMirrors c) {
         if (c.mirrors().isEmpty() || c.mirrors().size() > MAX_MIRRORS || c.targets().isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a move needs 1 to %s mirrors, and a target device".formatted(MAX_MIRRORS));
         }
         ClusterModel model = new ClusterModel(tables, leader);
@@ -56,12 +55,10 @@ public final class MoveRequests {
                     model.extent(
                             tables.locations()
                                     .get(id)
-                                    .orElseThrow(() ->
-                                            new Refusal(ErrorCode.NOT_FOUND, "no mirror " + id))
+                                    .orElseThrow(() -> Refusal.notFound("no mirror " + id))
                                     .extent());
             if (!extents.add(row.id())) {
-                throw new Refusal(
-                        ErrorCode.INVALID, "only one mirror of an extent can move at a time");
+                throw Refusal.invalid("only one mirror of an extent can move at a time");
             }
             if (Transfer.of(tables, row)
                     .filter(t -> t.from().equals(id) && c.targets().contains(t.target()))
@@ -71,7 +68,7 @@ public final class MoveRequests {
             MirrorModel mirror = model.mirror(row, id);
             model.hindrance(row, id)
                     .ifPresent(why -> {
-                        throw new Refusal(ErrorCode.CONFLICT, mirror + " cannot move now: " + why);
+                        throw Refusal.conflict(mirror + " cannot move now: " + why);
                     });
             DeviceRow target = place(mirror, targets, c.reason()).row;
             MirrorId added = new MirrorId(next.nextMirror() + starts.size());
@@ -148,7 +145,6 @@ public final class MoveRequests {
     }
 
     private static DeviceModel device(ClusterModel model, DeviceId id) {
-        return model.device(id)
-                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no device " + id));
+        return model.device(id).orElseThrow(() -> Refusal.notFound("no device " + id));
     }
 }

@@ -30,8 +30,8 @@ record Transfer(
                                 row.id(),
                                 move.from(),
                                 Optional.of(move.to()),
-                                tables.locations().get(move.from()).orElseThrow().device(),
-                                tables.locations().get(move.to()).orElseThrow().device(),
+                                tables.locations().require(move.from()).device(),
+                                tables.locations().require(move.to()).device(),
                                 move.reason(),
                                 move.bytes()));
     }

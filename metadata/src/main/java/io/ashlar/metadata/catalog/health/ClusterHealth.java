@@ -101,7 +101,7 @@ public final class ClusterHealth {
                         .anyMatch(master -> isOut(health.keys().of(master)))) {
             tables.volumes().scan((_, volume) -> count(volume));
         } else {
-            candidates.forEach(id -> count(tables.volumes().get(id).orElseThrow()));
+            candidates.forEach(id -> count(tables.volumes().require(id)));
         }
     }
 
@@ -129,7 +129,7 @@ public final class ClusterHealth {
             return;
         }
         affected.add(extent.volume());
-        int wanted = tables.volumes().get(extent.volume()).orElseThrow().policy().mirrors();
+        int wanted = tables.volumes().require(extent.volume()).policy().mirrors();
         ExtentMembers members = health.states().members(extent);
         if (!members.suspect().isEmpty() && ExtentMembers.servers(members.kept()).size() < wanted) {
             degradedIds.add(extent.volume());
@@ -232,7 +232,7 @@ public final class ClusterHealth {
                     }
                 });
         return clones.stream()
-                .map(id -> tables.volumes().get(id).orElseThrow())
+                .map(id -> tables.volumes().require(id))
                 .filter(clone -> clone.live());
     }
 }

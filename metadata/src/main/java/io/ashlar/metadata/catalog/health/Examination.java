@@ -45,7 +45,7 @@ final class Examination {
     }
 
     VolumeCondition run() {
-        volume.extents().forEach(id -> examine(health.tables().extents().get(id).orElseThrow()));
+        volume.extents().forEach(id -> examine(health.tables().extents().require(id)));
 
         Dependency needs = health.parents().of(volume.origin()).and(health.keys().of(volume));
         List<VolumeFault> faults = new ArrayList<>(needs.faults());
@@ -195,7 +195,7 @@ final class Examination {
             return;
         }
         for (MirrorId mirror : extent.mirrors()) {
-            LocationRow at = health.tables().locations().get(mirror).orElseThrow();
+            LocationRow at = health.tables().locations().require(mirror);
             if (health.leader().cutOff().contains(at.server())) {
                 addMirror(VolumeFault.Kind.CUT_OFF, at);
             } else if (health.states().hung().contains(at.device())) {

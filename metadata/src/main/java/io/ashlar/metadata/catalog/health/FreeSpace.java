@@ -23,7 +23,7 @@ final class FreeSpace {
         RewriteRule.reservations(tables)
                 .forEach((mirror, reservation) ->
                         free.computeIfPresent(
-                                tables.locations().get(mirror).orElseThrow().device(),
+                                tables.locations().require(mirror).device(),
                                 (_, bytes) -> bytes - reservation.remainingBytes()));
     }
 

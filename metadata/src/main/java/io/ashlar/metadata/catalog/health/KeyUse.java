@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Usage;
@@ -43,8 +44,7 @@ record KeyUse(Map<MasterId, Long> volumes) {
     }
 
     private static boolean storesMirrors(TablesView tables, ServerId server) {
-        return tables.devices().rows().stream()
-                .filter(device -> device.server().equals(server))
+        return Views.devicesOf(tables, server)
                 .anyMatch(
                         device -> tables.usage().get(device.id()).orElse(Usage.NONE).mirrors() > 0);
     }

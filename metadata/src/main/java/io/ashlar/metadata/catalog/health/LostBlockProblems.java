@@ -23,7 +23,7 @@ public final class LostBlockProblems {
         TablesView tables = health.tables();
         List<VolumeRow> volumes =
                 health.lost().candidates().stream()
-                        .map(id -> tables.volumes().get(id).orElseThrow())
+                        .map(id -> tables.volumes().require(id))
                         .toList();
         List<VolumeId> clones = new ArrayList<>();
         if (!volumes.isEmpty()) {
@@ -47,7 +47,7 @@ public final class LostBlockProblems {
                         describe(
                                 health,
                                 clones.stream()
-                                        .map(id -> tables.volumes().get(id).orElseThrow())
+                                        .map(id -> tables.volumes().require(id))
                                         .filter(clone -> clone.live()),
                                 VolumeFault.Kind.PARENT_DAMAGED),
                         describe(health, volumes.stream(), VolumeFault.Kind.SNAPSHOT_DAMAGED))

@@ -101,7 +101,7 @@ final class LostBlocks {
     private List<LostRange> ranges(VolumeId id, IntToLongFunction seqOfExtent) {
         List<LostRange> ranges = new ArrayList<>();
         for (Damaged damaged : volumes.getOrDefault(id, List.of())) {
-            VolumeRow volume = tables.volumes().get(id).orElseThrow();
+            VolumeRow volume = tables.volumes().require(id);
             int index = damaged.extent.index();
             long seq = seqOfExtent.applyAsLong(index);
             List<Map<Integer, BitSet>> mirrors =

@@ -47,7 +47,7 @@ final class Parents {
         SnapshotKey key = parent.get().key();
         Dependency found = examined.get(key);
         if (found == null) {
-            SnapshotRow snapshot = tables.snapshots().get(key).orElseThrow();
+            SnapshotRow snapshot = tables.snapshots().require(key);
             found = examine(snapshot).and(of(snapshot.origin()));
             examined.put(key, found);
         }
@@ -58,14 +58,11 @@ final class Parents {
     boolean mayBeLost(SnapshotKey key) {
         Boolean found = overridden.get(key);
         if (found == null) {
-            SnapshotRow snapshot = tables.snapshots().get(key).orElseThrow();
+            SnapshotRow snapshot = tables.snapshots().require(key);
             found =
                     snapshot.cuts().stream()
                                     .anyMatch(cut ->
-                                            tables.extents()
-                                                    .get(cut.extent())
-                                                    .orElseThrow()
-                                                    .mayHaveLost(cut))
+                                            tables.extents().require(cut.extent()).mayHaveLost(cut))
                             || snapshot.origin()
                                     .filter(parent -> mayBeLost(parent.key()))
                                     .isPresent();
@@ -78,7 +75,7 @@ final class Parents {
     boolean isDamaged(SnapshotKey key) {
         Boolean found = damaged.get(key);
         if (found == null) {
-            SnapshotRow snapshot = tables.snapshots().get(key).orElseThrow();
+            SnapshotRow snapshot = tables.snapshots().require(key);
             found =
                     !lost.of(snapshot).isEmpty()
                             || snapshot.origin()
@@ -91,7 +88,7 @@ final class Parents {
 
     private Dependency examine(SnapshotRow snapshot) {
         String name =
-                VolumeNames.of(tables, tables.volumes().get(snapshot.volume()).orElseThrow())
+                VolumeNames.of(tables, tables.volumes().require(snapshot.volume()))
                         + "@"
                         + snapshot.name();
         return snapshot.cuts().stream()
@@ -114,12 +111,12 @@ final class Parents {
     }
 
     private Dependency examine(ExtentCut cut, String name) {
-        ExtentRow extent = tables.extents().get(cut.extent()).orElseThrow();
+        ExtentRow extent = tables.extents().require(cut.extent());
         ExtentMembers members = states.members(extent);
         if (members.reachable().isEmpty()) {
             boolean stale =
                     extent.mirrors().stream()
-                            .map(mirror -> tables.locations().get(mirror).orElseThrow())
+                            .map(mirror -> tables.locations().require(mirror))
                             .anyMatch(at -> states.of(at) != ExtentMembers.State.UNREACHABLE);
             return Dependency.of(
                     VolumeFault.of(

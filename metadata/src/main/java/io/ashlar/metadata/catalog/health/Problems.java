@@ -9,6 +9,7 @@ import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
@@ -221,8 +222,8 @@ public final class Problems {
         Optional<Unplaced> example = Optional.empty();
         List<VolumeExtent> placed = placed(server.id());
         for (VolumeExtent at : placed) {
-            ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
-            VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
+            ExtentRow extent = tables.extents().require(at.extent());
+            VolumeRow volume = tables.volumes().require(at.volume());
             List<MirrorId> staying = staying(extent);
             if (staying.size() >= volume.policy().mirrors()) {
                 continue;
@@ -290,8 +291,8 @@ public final class Problems {
     private List<MirrorId> staying(ExtentRow extent) {
         return extent.mirrors().stream()
                 .filter(mirror -> {
-                    ServerId server = tables.locations().get(mirror).orElseThrow().server();
-                    return !tables.servers().get(server).orElseThrow().draining();
+                    ServerId server = Views.serverOf(tables, mirror);
+                    return !tables.servers().require(server).draining();
                 })
                 .toList();
     }

@@ -68,9 +68,7 @@ public final class ScheduleProblems {
         for (DrillRow drill : tables.table(Schema.DRILLS).rows()) {
             for (Problem problem : problemsOf(tables, drill, now)) {
                 SelectorRule.owner(
-                                tables,
-                                drill.job(),
-                                tables.jobs().get(drill.job()).orElseThrow().volumes())
+                                tables, drill.job(), tables.jobs().require(drill.job()).volumes())
                         .map(owner -> listOf(bySelector, owner))
                         .orElse(problems)
                         .add(problem);
@@ -245,7 +243,7 @@ public final class ScheduleProblems {
         if (row.state().failures() == 0 && !row.overdue(now)) {
             return problems;
         }
-        JobRow job = tables.jobs().get(row.job()).orElseThrow();
+        JobRow job = tables.jobs().require(row.job());
         if (row.state().failures() > 0 || !ReplicationRule.pauses(tables, job.volumes())) {
             for (VolumeId volume : job.volumes()) {
                 String name = Views.name(tables, volume);

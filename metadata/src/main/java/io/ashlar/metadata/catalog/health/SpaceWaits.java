@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.CopyTargets;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DrillVolume;
@@ -92,7 +93,7 @@ public final class SpaceWaits {
     }
 
     private void addResync(ServerReport report, LocationRow at) {
-        ExtentRow row = tables.extents().get(at.extent()).orElseThrow();
+        ExtentRow row = tables.extents().require(at.extent());
         if (row.inSync().contains(at.mirror()) || row.retiring().contains(at.mirror())) {
             return;
         }
@@ -106,7 +107,7 @@ public final class SpaceWaits {
                 "resync",
                 "device %s of server '%s' has %s free, which is kept for clients and other work"
                         .formatted(
-                                tables.devices().get(at.device()).orElseThrow().path(),
+                                tables.devices().require(at.device()).path(),
                                 at.server(),
                                 new ByteSize(free)));
     }
@@ -114,9 +115,7 @@ public final class SpaceWaits {
     /** Returns the first extents with too few mirrors on reachable devices. */
     private List<ExtentRow> lackingMirrors() {
         Set<ExtentId> extents = new LinkedHashSet<>();
-        tables.unsettled()
-                .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_CHECKED_EXTENTS)
-                .forEach(entry -> extents.add(entry.getKey()));
+        Views.unsettled(tables, MAX_CHECKED_EXTENTS).forEach(entry -> extents.add(entry.getKey()));
         int each = Math.max(2, MAX_CHECKED_EXTENTS / Math.max(1, availability.missing().size()));
         for (DeviceId device : availability.missing()) {
             tables.placed()
@@ -125,7 +124,7 @@ public final class SpaceWaits {
         }
         List<ExtentRow> lacking = new ArrayList<>();
         for (ExtentId id : extents) {
-            ExtentRow row = tables.extents().get(id).orElseThrow();
+            ExtentRow row = tables.extents().require(id);
             if (staying(row).size() < volume(row).policy().mirrors()) {
                 lacking.add(row);
             }
@@ -142,12 +141,12 @@ public final class SpaceWaits {
     }
 
     private boolean inMaintenance(MirrorId mirror) {
-        LocationRow at = tables.locations().get(mirror).orElseThrow();
-        return tables.servers().get(at.server()).orElseThrow().inMaintenance();
+        LocationRow at = tables.locations().require(mirror);
+        return tables.servers().require(at.server()).inMaintenance();
     }
 
     private VolumeRow volume(ExtentRow row) {
-        return tables.volumes().get(row.volume()).orElseThrow();
+        return tables.volumes().require(row.volume());
     }
 
     private void addRepairs(List<ExtentRow> lacking, SpaceRule space) {
@@ -163,7 +162,7 @@ public final class SpaceWaits {
     }
 
     private void add(VolumeId volume, String work, String reason) {
-        String name = VolumeNames.of(tables, tables.volumes().get(volume).orElseThrow());
+        String name = VolumeNames.of(tables, tables.volumes().require(volume));
         found.putIfAbsent(
                 volume,
                 ProblemKind.WAITS_FOR_SPACE.of(

@@ -9,6 +9,7 @@ import io.ashlar.metadata.catalog.rules.CopyTargets.Choice;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceMirror;
@@ -113,9 +114,7 @@ final class SpareCapacity {
         if (fitsAnywhere(own, devices.keySet())) {
             return Optional.empty();
         }
-        tables.devices().rows().stream()
-                .filter(device -> device.server().equals(lost))
-                .forEach(device -> placement.exclude(device.id()));
+        Views.devicesOf(tables, lost).forEach(device -> placement.exclude(device.id()));
         own.forEach((device, known) ->
                 rebuild(device.id(), known.usedBytes(), MAX_MIRRORS / own.size()));
         return example.map(reason ->
@@ -162,15 +161,14 @@ final class SpareCapacity {
                             new DeviceMirror(device, new MirrorId(i * width + 1)),
                             new DeviceMirror(device, new MirrorId((i + 1) * width)),
                             Math.max(1, maxMirrors / ranges))
-                    .forEach(at ->
-                            rows.add(tables.extents().get(at.getValue().extent()).orElseThrow()));
+                    .forEach(at -> rows.add(tables.extents().require(at.getValue().extent())));
         }
         return rows;
     }
 
     /** Places the replacement of one mirror, which stands for {@code weight} times its data. */
     private void rebuild(ExtentRow row, double weight) {
-        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        VolumeRow volume = tables.volumes().require(row.volume());
         if (!placeable.computeIfAbsent(
                 volume.policy(), policy -> placement.shortage("", policy).isEmpty())) {
             return;
@@ -178,8 +176,7 @@ final class SpareCapacity {
         List<MirrorId> staying =
                 row.mirrors().stream()
                         .filter(mirror -> !row.retiring().contains(mirror))
-                        .filter(mirror ->
-                                !tables.locations().get(mirror).orElseThrow().server().equals(lost))
+                        .filter(mirror -> !Views.serverOf(tables, mirror).equals(lost))
                         .toList();
         long sources = staying.stream().filter(row.inSync()::contains).count();
         if (sources == 0 || staying.size() >= volume.policy().mirrors()) {
@@ -195,7 +192,7 @@ final class SpareCapacity {
                             volume,
                             bytes * weight,
                             "to server '"
-                                    + tables.devices().get(none.closest()).orElseThrow().server()
+                                    + tables.devices().require(none.closest()).server()
                                     + "'");
             // Enough servers and zones remain, so their devices have reached the overcommit limit.
             case Choice.NoDevice _ ->

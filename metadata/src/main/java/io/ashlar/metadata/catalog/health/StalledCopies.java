@@ -57,7 +57,7 @@ final class StalledCopies {
     }
 
     private static Optional<String> ofMirror(TablesView tables, String volume, LocationRow at) {
-        ExtentRow row = tables.extents().get(at.extent()).orElseThrow();
+        ExtentRow row = tables.extents().require(at.extent());
         if (row.inSync().contains(at.mirror()) || row.retiring().contains(at.mirror())) {
             return Optional.empty();
         }
@@ -65,7 +65,7 @@ final class StalledCopies {
                 "the copy of volume '%s' to device %s of server '%s' has not advanced for %s minutes, and is still retried: check that disk and the server's log, or rebuild its mirrors elsewhere with %s"
                         .formatted(
                                 volume,
-                                tables.devices().get(at.device()).orElseThrow().path(),
+                                tables.devices().require(at.device()).path(),
                                 at.server(),
                                 StalledCopy.LIMIT.toMinutes(),
                                 Action.DRAIN_SERVER.on(at.server())));
@@ -74,7 +74,7 @@ final class StalledCopies {
     private static String ofFlatten(TablesView tables, VolumeRow volume, String name) {
         List<String> steps =
                 extentsToFlatten(tables, volume).stream()
-                        .flatMap(id -> tables.extents().get(id).orElseThrow().mirrors().stream())
+                        .flatMap(id -> tables.extents().require(id).mirrors().stream())
                         .filter(mirror -> !Availability.isOnline(tables, mirror))
                         .map(mirror -> stepToReach(tables, Views.device(tables, mirror)))
                         .distinct()
@@ -98,7 +98,7 @@ final class StalledCopies {
         List<ExtentId> extents = new ArrayList<>(volume.extents());
         Optional<Origin> parent = volume.origin();
         while (parent.isPresent()) {
-            SnapshotRow snapshot = tables.snapshots().get(parent.get().key()).orElseThrow();
+            SnapshotRow snapshot = tables.snapshots().require(parent.get().key());
             snapshot.cuts().forEach(cut -> extents.add(cut.extent()));
             parent = snapshot.origin();
         }
@@ -106,7 +106,7 @@ final class StalledCopies {
     }
 
     private static String stepToReach(TablesView tables, DeviceRow device) {
-        return tables.servers().get(device.server()).orElseThrow().state() == ServerState.ALIVE
+        return tables.servers().require(device.server()).state() == ServerState.ALIVE
                 ? "repair or replace device %s of %s"
                         .formatted(ShellWord.of(device.path()), device.server())
                 : "restart " + device.server();

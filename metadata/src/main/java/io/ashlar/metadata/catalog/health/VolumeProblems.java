@@ -120,9 +120,9 @@ final class VolumeProblems {
     private List<ServerId> servers(VolumeRow volume, BiPredicate<ExtentRow, LocationRow> wanted) {
         List<ServerId> servers = new ArrayList<>();
         for (ExtentId id : volume.extents()) {
-            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            ExtentRow extent = tables.extents().require(id);
             extent.mirrors().stream()
-                    .map(mirror -> tables.locations().get(mirror).orElseThrow())
+                    .map(mirror -> tables.locations().require(mirror))
                     .filter(at -> wanted.test(extent, at))
                     .forEach(at -> servers.add(at.server()));
         }

@@ -53,7 +53,7 @@ public final class DrillClusterEvents {
     }
 
     private static NewsRow row(TablesView tables, DrillRow drill, long atMillis) {
-        JobRow job = tables.jobs().get(drill.job()).orElseThrow();
+        JobRow job = tables.jobs().require(drill.job());
         boolean failed = drill.state().failures() > 0;
         return new NewsRow(
                 0,

@@ -46,7 +46,7 @@ public final class TokenClusterEvents {
             if (e.text().isEmpty()) {
                 return change.get();
             }
-            String token = tables.tokens().get(e.token()).orElseThrow().name();
+            String token = tables.tokens().require(e.token()).name();
             List<NewsRow> rows = new ArrayList<>(change.get());
             if (rows.size() == 1 && rows.getFirst().kind().namesToken()) {
                 NewsRow own = rows.getFirst();

@@ -6,6 +6,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
@@ -71,7 +72,7 @@ public final class CopyWatch {
             Availability availability = new Availability(tables, observed.cutOff());
             Set<VolumeId> blocked = blocked(tables, observed);
             for (ExtentId extent : page) {
-                ExtentRow row = tables.extents().get(extent).orElseThrow();
+                ExtentRow row = tables.extents().require(extent);
                 examine(
                         tables,
                         row,
@@ -92,8 +93,7 @@ public final class CopyWatch {
             report.load().unreadable().forEach(range -> blocked.add(range.volume()));
             report.load().demand().refused().stream()
                     .flatMap(copy -> tables.locations().get(copy.mirror()).stream())
-                    .forEach(at ->
-                            blocked.add(tables.extents().get(at.extent()).orElseThrow().volume()));
+                    .forEach(at -> blocked.add(tables.extents().require(at.extent()).volume()));
             report.load().demand().flattens().stream()
                     .filter(flatten -> !flatten.running())
                     .forEach(flatten -> blocked.add(flatten.volume()));
@@ -113,7 +113,7 @@ public final class CopyWatch {
                             copies.add(new StalledCopy(row.volume(), Optional.of(mirror))));
         }
         if (row.index() == 0
-                && FlattenRule.mustCopy(tables, tables.volumes().get(row.volume()).orElseThrow())) {
+                && FlattenRule.mustCopy(tables, tables.volumes().require(row.volume()))) {
             copies.add(new StalledCopy(row.volume(), Optional.empty()));
         }
         return copies;
@@ -160,15 +160,12 @@ public final class CopyWatch {
         return Stream.concat(
                         tables
                                 .volumes()
-                                .get(row.volume())
-                                .orElseThrow()
+                                .require(row.volume())
                                 .lease()
                                 .holder()
                                 .map(Holder::server)
                                 .stream(),
-                        row.mirrors().stream()
-                                .map(mirror ->
-                                        tables.locations().get(mirror).orElseThrow().server()))
+                        row.mirrors().stream().map(mirror -> Views.serverOf(tables, mirror)))
                 .distinct()
                 .toList();
     }

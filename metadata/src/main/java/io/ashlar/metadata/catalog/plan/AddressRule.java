@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -31,14 +30,12 @@ final class AddressRule {
             return;
         }
         if (address.isWildcard() || address.port() == 0) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "server '%s' cannot be reached at %s, which is only an address to listen on: set the address for other servers with --advertise-peer HOST:PORT"
                             .formatted(c.server(), address));
         }
         if (address.isLoopback() && leader.allowsRemoteServers()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "server '%s' advertises the loopback address %s, which other machines cannot reach: start it with --peer HOST:PORT, using its network address (the metadata group is at %s)"
                             .formatted(c.server(), address, String.join(" ", leader.peers())));
         }
@@ -50,8 +47,7 @@ final class AddressRule {
                 .ifPresent(other -> {
                     // This refusal is temporary, so two servers that swap addresses can both
                     // register once their old sessions expire.
-                    throw new Refusal(
-                            ErrorCode.UNAVAILABLE,
+                    throw Refusal.unavailable(
                             "server '%s' advertises %s, which is the address of server '%s', and that server is alive: give each server its own address with --peer HOST:PORT"
                                     .formatted(c.server(), address, other.id()));
                 });

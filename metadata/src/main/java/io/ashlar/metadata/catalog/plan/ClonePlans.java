@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.config.ByteSize;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
@@ -42,15 +41,13 @@ final class ClonePlans {
         VolumeRow parent = Views.namedOrRetained(tables, c.volume());
         SnapshotRow snapshot = SnapshotPlans.snapshot(tables, parent, c.snapshot());
         if (!snapshot.taken()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "snapshot '%s@%s' is not taken yet: try again in a moment"
                             .formatted(c.volume(), c.snapshot()));
         }
         long size = c.sizeBytes() == 0 ? snapshot.sizeBytes() : c.sizeBytes();
         if (size < snapshot.sizeBytes()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "clone '%s' cannot have %s: snapshot '%s@%s' has %s, and a clone cannot be smaller"
                             .formatted(
                                     c.name(),
@@ -61,8 +58,7 @@ final class ClonePlans {
         }
         int generation = 1 + snapshot.origin().map(Origin::generation).orElse(0);
         if (generation > MAX_GENERATIONS) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "snapshot '%s@%s' is at the end of a chain of %s clones: try again when they have copied their parents' data, or clone a newer snapshot"
                             .formatted(c.volume(), c.snapshot(), MAX_GENERATIONS));
         }
@@ -98,8 +94,7 @@ final class ClonePlans {
             return new Answered(new Answer.Done());
         }
         if (volume.lease().epoch() != c.epoch()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "the coordinator of volume '%s' has changed since epoch %s, so this request is outdated"
                             .formatted(volume.name(), c.epoch()));
         }
@@ -107,11 +102,10 @@ final class ClonePlans {
         // the copied data, so it would still need the parent if an override promoted it.
         boolean allInSync =
                 volume.extents().stream()
-                        .map(id -> tables.extents().get(id).orElseThrow())
+                        .map(id -> tables.extents().require(id))
                         .allMatch(extent -> extent.inSync().containsAll(extent.mirrors()));
         if (!allInSync) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "a mirror of volume '%s' is not in sync yet".formatted(volume.name()));
         }
         return new Proposed(new Event.OriginLeft(c.volume(), c.epoch()));

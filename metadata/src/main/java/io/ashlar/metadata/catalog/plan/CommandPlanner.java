@@ -178,7 +178,7 @@ public final class CommandPlanner {
                     DelegationPlans.plan(
                             tables, leader, c, inner -> checked(tables, leader, inner));
             case Command.RecordRequest _, Command.StartOperation _ ->
-                    throw new Refusal(ErrorCode.INVALID, "this command needs an API token");
+                    throw Refusal.invalid("this command needs an API token");
             case Command.CancelOperation c -> OperationPlans.cancel(tables, leader, c);
             case Command.UpdateOperation c -> OperationPlans.update(tables, leader, c);
             case Command.StartRewrite c -> RewritePlans.start(tables, leader, c);
@@ -202,7 +202,6 @@ public final class CommandPlanner {
         if (tables.cluster().id().get().equals(c.cluster())) {
             return new Answered(new Answer.Done());
         }
-        throw new Refusal(
-                ErrorCode.CONFLICT, "the cluster is " + tables.cluster().id().get() + " already");
+        throw Refusal.conflict("the cluster is " + tables.cluster().id().get() + " already");
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -20,8 +19,7 @@ final class ConditionPlans {
         }
         VolumeVersion version = VolumeVersion.of(Views.namedOrRetained(tables, c.volume()));
         if (!c.tags().contains(version.tag())) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '%s' has changed, and now has the ETag %s"
                             .formatted(c.volume(), version.tag()));
         }

@@ -170,16 +170,14 @@ final class DelegationPlans {
         Answer answer =
                 RequestResults.answer(tables, receipt.get().result())
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.CONFLICT,
+                                Refusal.conflict(
                                         "this request succeeded earlier, and its object has been deleted since"));
         checkInsidePrefix(answer);
         return Optional.of(answer);
     }
 
     static Refusal reusedKey() {
-        return new Refusal(
-                ErrorCode.INVALID, "this idempotency key was used for a different request");
+        return Refusal.invalid("this idempotency key was used for a different request");
     }
 
     /**
@@ -202,8 +200,7 @@ final class DelegationPlans {
     private static Decision record(Command.RecordRequest c) {
         checkVolumeName(c.volume());
         if (c.text().isBlank() || c.text().length() > MAX_TEXT || !Utf8.isOneLine(c.text())) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "an event's text must be one line of 1 to %s characters".formatted(MAX_TEXT));
         }
         return new Proposed(new Event.RequestRecorded(RequestResult.DONE));

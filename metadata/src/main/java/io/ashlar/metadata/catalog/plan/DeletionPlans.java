@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.config.Period;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -43,8 +42,7 @@ final class DeletionPlans {
                 .undeletePeriod()
                 .ifPresent(period -> {
                     if (period.seconds() > MAX_PERIOD.seconds()) {
-                        throw new Refusal(
-                                ErrorCode.INVALID,
+                        throw Refusal.invalid(
                                 "the undelete period must be at most %s, not %s"
                                         .formatted(MAX_PERIOD, period));
                     }
@@ -71,8 +69,7 @@ final class DeletionPlans {
     static Event.VolumeDeleted permanent(
             TablesView tables, LeaderView leader, Command.DeleteVolume c) {
         if (c.snapshots() && c.keepSnapshots()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "the snapshots of volume '%s' cannot be both deleted and kept"
                             .formatted(c.name()));
         }
@@ -82,8 +79,7 @@ final class DeletionPlans {
                         : Views.named(tables, c.name());
         VolumeId id = row.id();
         if (!c.expected().orElse(id).equals(id)) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "another volume has taken the name '%s' meanwhile".formatted(c.name()));
         }
         DeletionRule.protection(tables, id)
@@ -103,14 +99,12 @@ final class DeletionPlans {
         if (!c.force()
                 && !row.publications().rows().isEmpty()
                 && tables.rewrites().get(id).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "volume '%s' is published to node '%s'; run 'volume unpublish', or add --force"
                             .formatted(c.name(), row.publications().rows().getFirst().node()));
         }
         if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     LeaseRule.describeHolder(tables, row)
                             + "; detach its clients there, or add --force");
         }
@@ -119,8 +113,7 @@ final class DeletionPlans {
             return new Event.VolumeDeleted(id, row.lease(), false, true, c.name());
         }
         if (snapshots > 0 && !c.snapshots()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '%s' has %s snapshot%s, which would be deleted with it: delete %s first, or add --snapshots or --keep-snapshots"
                             .formatted(
                                     c.name(),
@@ -143,15 +136,13 @@ final class DeletionPlans {
         String name = c.name().isEmpty() ? deleted.name() : c.name();
         VolumePlans.checkName("volume", name);
         if (RenameRule.isTaken(tables, name, c.volume())) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
+            throw Refusal.alreadyExists(
                     "the name '%s' is taken by another volume: choose a new name with 'ashlar volume undelete %s --as NEW', or rename or delete that volume first"
                             .formatted(name, deleted.key()));
         }
         if (!name.equals(deleted.name())
                 && Views.hasName(tables, LeasePlans.volume(tables, c.volume()))) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "the kept snapshots of volume '%s' still use its name: undelete it under that name, then rename it"
                             .formatted(deleted.name()));
         }
@@ -162,8 +153,7 @@ final class DeletionPlans {
                                         && tables.jobs().get(row.id()).isEmpty())
                         .count();
         if (newJobs > Math.max(0, ScheduleCounts.roomForJobs(tables))) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "the backup schedules of volume '%s' would exceed the cluster's maximum of %s: remove one with 'ashlar backup unschedule' first"
                             .formatted(deleted.name(), ScheduleCounts.MAX_JOBS));
         }
@@ -175,8 +165,7 @@ final class DeletionPlans {
     static Decision purge(TablesView tables, Command.PurgeVolume c) {
         DeletedVolume deleted = deleted(tables, c.volume());
         if (c.deletedMillis() != 0 && c.deletedMillis() != deleted.deletedMillis()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '%s' was undeleted and deleted again meanwhile: see 'ashlar volume list --deleted'"
                             .formatted(deleted.name()));
         }
@@ -188,8 +177,7 @@ final class DeletionPlans {
     private static DeletedVolume deleted(TablesView tables, VolumeId id) {
         return DeletionRule.find(tables, id)
                 .orElseThrow(() ->
-                        new Refusal(
-                                ErrorCode.NOT_FOUND,
+                        Refusal.notFound(
                                 "no deleted volume with id %s is kept: see 'ashlar volume list --deleted'"
                                         .formatted(id)));
     }

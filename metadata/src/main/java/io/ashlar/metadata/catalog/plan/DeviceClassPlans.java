@@ -56,13 +56,12 @@ final class DeviceClassPlans {
                                 Integer.MAX_VALUE)) {
             VolumeRow volume =
                     volumes.computeIfAbsent(
-                            placed.getValue().volume(),
-                            id -> tables.volumes().get(id).orElseThrow());
+                            placed.getValue().volume(), id -> tables.volumes().require(id));
             VolumePolicy policy = volume.policy();
             if (Eligibility.matchesClass(policy, next)) {
                 continue;
             }
-            ExtentRow extent = tables.extents().get(placed.getValue().extent()).orElseThrow();
+            ExtentRow extent = tables.extents().require(placed.getValue().extent());
             List<MirrorId> staying =
                     new ArrayList<>(Eligibility.compliant(tables, policy, extent.mirrors()));
             if (staying.remove(placed.getKey().mirror())

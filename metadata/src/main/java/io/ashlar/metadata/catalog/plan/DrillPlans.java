@@ -48,17 +48,14 @@ final class DrillPlans {
 
     static void check(Period every) {
         if (ScheduleSettings.isTooLong(every)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
-                    "the period of restore drills is at most a year, not " + every);
+            throw Refusal.invalid("the period of restore drills is at most a year, not " + every);
         }
     }
 
     static Decision request(TablesView tables, LeaderView leader, Command.RequestDrill c) {
         JobRow job = JobPlans.job(tables, c.job());
         if (job.state().succeededMillis() == 0) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "the schedule has no backup to restore yet: run 'ashlar backup run %s' first"
                             .formatted(Views.name(tables, job.volumes().getFirst())));
         }
@@ -77,8 +74,7 @@ final class DrillPlans {
             return DONE; // a repeated command
         }
         if (DrillRule.claimable(tables, c.run()).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "the drill cannot start: it has started already, or the runner is not free");
         }
         return new Proposed(new Event.DrillStarted(c.run(), leader.clockMillis()));
@@ -96,8 +92,7 @@ final class DrillPlans {
             return new Answered(new Answer.Volume(Views.volume(tables, made.get()).orElseThrow()));
         }
         if (!JobPlans.job(tables, c.run().job()).volumes().contains(c.source())) {
-            throw new Refusal(
-                    ErrorCode.NOT_FOUND, "the schedule has no volume with id " + c.source());
+            throw Refusal.notFound("the schedule has no volume with id " + c.source());
         }
         VolumeRow source = VolumePlans.existing(tables, c.source());
         int count =
@@ -105,9 +100,7 @@ final class DrillPlans {
                         source.name(), c.sizeBytes(), source.extentBytes(), source.blockBytes());
         if (c.bytesByExtent().size() < count
                 || c.bytesByExtent().stream().anyMatch(bytes -> bytes < 0)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
-                    "a drill must state the space that it needs in every extent");
+            throw Refusal.invalid("a drill must state the space that it needs in every extent");
         }
         // A new leader knows the free space only once every live server has reported.
         SnapshotPlans.checkServers(
@@ -198,7 +191,7 @@ final class DrillPlans {
 
     static Decision end(TablesView tables, LeaderView leader, Command.EndDrill c) {
         if (c.failure().isBlank() && (c.damaged() || !c.failure().isEmpty())) {
-            throw new Refusal(ErrorCode.INVALID, "a failed drill needs a reason");
+            throw Refusal.invalid("a failed drill needs a reason");
         }
         String failure = Utf8.oneLine(c.failure(), MAX_TEXT);
         if (tables.table(Schema.DRILLS)

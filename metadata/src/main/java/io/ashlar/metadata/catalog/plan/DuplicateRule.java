@@ -54,7 +54,7 @@ final class DuplicateRule {
                     "another process of server '%s' has registered at %s with a copy of device %s, so the copy at %s is outdated: shut one of the two machines down for good"
                             .formatted(
                                     c.server(),
-                                    tables.servers().get(c.server()).orElseThrow().peerAddress(),
+                                    tables.servers().require(c.server()).peerAddress(),
                                     offered.path(),
                                     c.peerAddress()));
         }

@@ -38,15 +38,13 @@ final class GroupVolumePlans {
             return ReplicationPlans.DONE;
         }
         if (row.state().role() != GroupRole.PRIMARY || row.isSplit()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volumes can be added to group '%s' only at its one primary: see 'ashlar replication show %s'"
                             .formatted(c.name(), c.name()));
         }
         if (!row.status().peerCluster().isEmpty()
                 && tables.table(Schema.PEER_SETTINGS).get(c.name()).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "remote '%s' has not shown that it can add volumes to group '%s': upgrade both clusters, and wait for the next point"
                             .formatted(row.remote(), c.name()));
         }
@@ -67,8 +65,7 @@ final class GroupVolumePlans {
         if (c.kept() > row.volumes().size()
                 || c.kept() < sharedVolumes(row)
                 || c.volumes().size() != c.additions().size()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "group '%s' has other volumes at remote '%s', which may have been rolled back: promote this side with --force to keep its volumes, and then create the group again"
                             .formatted(c.name(), row.remote()));
         }
@@ -119,8 +116,7 @@ final class GroupVolumePlans {
         if (volumes.size() > ReplicationRow.MAX_VOLUMES
                 || Set.copyOf(volumes).size() < volumes.size()
                 || (row.state().role().offers() && extents.size() > VolumePlans.MAX_EXTENTS)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a replication group has at most %s different volumes, and %s extents"
                             .formatted(ReplicationRow.MAX_VOLUMES, VolumePlans.MAX_EXTENTS));
         }

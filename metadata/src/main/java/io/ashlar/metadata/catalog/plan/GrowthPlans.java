@@ -32,8 +32,7 @@ final class GrowthPlans {
             return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));
         }
         if (c.sizeBytes() < row.sizeBytes()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "volume '%s' has %s, and volumes cannot shrink"
                             .formatted(row.name(), new ByteSize(row.sizeBytes())));
         }
@@ -59,10 +58,10 @@ final class GrowthPlans {
 
     /** Checks that the devices of the growing extent stay within the overcommit limit. */
     private static void checkCapacity(TablesView tables, VolumeRow volume, int index, long more) {
-        ExtentRow extent = tables.extents().get(volume.extents().get(index)).orElseThrow();
+        ExtentRow extent = tables.extents().require(volume.extents().get(index));
         for (MirrorId mirror : extent.mirrors()) {
-            LocationRow at = tables.locations().get(mirror).orElseThrow();
-            DeviceRow device = tables.devices().get(at.device()).orElseThrow();
+            LocationRow at = tables.locations().require(mirror);
+            DeviceRow device = tables.devices().require(at.device());
             Usage usage = tables.usage().get(device.id()).orElse(Usage.NONE);
             if (more > 0 && !Placement.fits(device, usage.bytes() + more)) {
                 throw new Refusal(

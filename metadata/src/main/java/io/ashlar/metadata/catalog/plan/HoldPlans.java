@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
@@ -28,23 +27,19 @@ final class HoldPlans {
                 tables.snapshots()
                         .get(row.snapshot())
                         .filter(found -> found.taken() && !found.deleted())
-                        .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND, "the snapshot was deleted meanwhile"));
+                        .orElseThrow(() -> Refusal.notFound("the snapshot was deleted meanwhile"));
         // Refuses the snapshot of a backup schedule's run, which is deleted when that run ends.
         SnapshotPlans.snapshot(
-                tables, tables.volumes().get(snapshot.volume()).orElseThrow(), snapshot.name());
+                tables, tables.volumes().require(snapshot.volume()), snapshot.name());
         Optional<HoldRow> before = tables.holds().get(row.id());
         if (before.isEmpty() && c.renewal()) {
-            throw new Refusal(ErrorCode.NOT_FOUND, "hold %s was released".formatted(row.id()));
+            throw Refusal.notFound("hold %s was released".formatted(row.id()));
         }
         if (before.filter(held -> !held.snapshot().equals(row.snapshot())).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT, "hold %s is on another snapshot".formatted(row.id()));
+            throw Refusal.conflict("hold %s is on another snapshot".formatted(row.id()));
         }
         if (before.isEmpty() && tables.holds().rows().size() >= HoldRule.MAX_HOLDS) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "there are %s holds, which is the maximum: see 'ashlar hold list'"
                             .formatted(HoldRule.MAX_HOLDS));
         }

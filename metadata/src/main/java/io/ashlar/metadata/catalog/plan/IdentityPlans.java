@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
@@ -20,7 +19,7 @@ final class IdentityPlans {
         }
         IdentityRule.obstacle(tables, c.row())
                 .ifPresent(reason -> {
-                    throw new Refusal(ErrorCode.IN_USE, reason);
+                    throw Refusal.inUse(reason);
                 });
         SnapshotPlans.checkServers(
                 tables, leader.reports(), Feature.DISK_IDENTITIES, "NVMe UUIDs that a copy keeps");

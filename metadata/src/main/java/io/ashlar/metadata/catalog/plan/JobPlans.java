@@ -70,15 +70,14 @@ final class JobPlans {
                         .findFirst();
         if (before.isEmpty()) {
             if (ScheduleCounts.roomForJobs(tables) <= 0) {
-                throw invalid(
+                throw Refusal.invalid(
                         "a cluster has at most %s backup schedules: name several volumes in one"
                                 .formatted(ScheduleCounts.MAX_JOBS));
             }
             return set(next, job, drillEvery, c.atMillis());
         }
         if (!Set.copyOf(before.get().volumes()).equals(Set.copyOf(volumes))) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
+            throw Refusal.alreadyExists(
                     "%s already has a schedule for the volumes %s: name exactly these to change it, or remove it with 'ashlar backup unschedule'"
                             .formatted(
                                     c.task().store(),
@@ -102,11 +101,12 @@ final class JobPlans {
 
     static void check(Recurrence recurrence) {
         if (ScheduleSettings.isTooLong(recurrence.every())) {
-            throw invalid(
+            throw Refusal.invalid(
                     "the period of a backup schedule is at most a year, not " + recurrence.every());
         }
         if (recurrence.atSeconds() < 0 || recurrence.atSeconds() >= DAY) {
-            throw invalid(recurrence.atSeconds() + " s after midnight is not a time of day");
+            throw Refusal.invalid(
+                    recurrence.atSeconds() + " s after midnight is not a time of day");
         }
     }
 
@@ -115,16 +115,16 @@ final class JobPlans {
         BackupTask.Keep keep = task.keep();
         if (IntStream.of(keep.last(), keep.hourly(), keep.daily(), keep.weekly(), keep.monthly())
                 .anyMatch(count -> count < 0)) {
-            throw invalid("the number of backups to keep cannot be negative");
+            throw Refusal.invalid("the number of backups to keep cannot be negative");
         }
         if (!task.keyFile().isEmpty()) {
             checkText("the key file's path", task.keyFile());
             return;
         }
         for (VolumeId id : volumes) {
-            VolumeRow volume = tables.volumes().get(id).orElseThrow();
+            VolumeRow volume = tables.volumes().require(id);
             if (volume.policy().key().isPresent()) {
-                throw invalid(
+                throw Refusal.invalid(
                         "volume '%s' is encrypted, so its backups must be, too: add --key FILE"
                                 .formatted(volume.name()));
             }
@@ -135,7 +135,8 @@ final class JobPlans {
         if (text.isBlank()
                 || text.length() > MAX_TEXT
                 || text.chars().anyMatch(Character::isISOControl)) {
-            throw invalid("%s must be one line of 1 to %s characters".formatted(what, MAX_TEXT));
+            throw Refusal.invalid(
+                    "%s must be one line of 1 to %s characters".formatted(what, MAX_TEXT));
         }
     }
 
@@ -165,8 +166,7 @@ final class JobPlans {
         JobRow job = job(tables, c.job());
         if (!job.state().idleAfter(c.epoch())
                 || tables.runners().get(c.runner()).filter(row -> row.job() == 0).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "the backup job cannot start: it is already running, or the runner is busy");
         }
         String name = "backup-" + SchedulePlans.time(c.now()) + "-" + job.id();
@@ -201,7 +201,7 @@ final class JobPlans {
 
     static Decision end(TablesView tables, Command.EndJob c) {
         if (!c.complete() && c.failure().isBlank()) {
-            throw invalid("a failed run needs a reason");
+            throw Refusal.invalid("a failed run needs a reason");
         }
         String failure = oneLine(c.failure());
         JobState state = job(tables, c.job()).state();
@@ -218,12 +218,12 @@ final class JobPlans {
             checkRunning(tables, c.job(), c.epoch());
         }
         if (!JobRule.isAlive(tables, backup.volume())) {
-            throw new Refusal(ErrorCode.NOT_FOUND, "no volume with id " + backup.volume());
+            throw Refusal.notFound("no volume with id " + backup.volume());
         }
         checkText("the store's location", backup.store());
         checkText("the backup's name", backup.name());
         if (backup.snapshot().value() >= tables.cluster().next().nextVolume()) {
-            throw invalid("there never was a snapshot with id " + backup.snapshot());
+            throw Refusal.invalid("there never was a snapshot with id " + backup.snapshot());
         }
         return c.job() == 0 && !JobRule.isNewest(tables, backup)
                 ? DONE
@@ -232,15 +232,14 @@ final class JobPlans {
 
     static Decision register(TablesView tables, Command.RegisterRunner c) {
         if (c.runner() <= 0) {
-            throw invalid("a runner's id is above 0, not " + c.runner());
+            throw Refusal.invalid("a runner's id is above 0, not " + c.runner());
         }
         VolumePlans.checkName("runner", c.name());
         if (tables.runners().get(c.runner()).isPresent()) {
             return DONE;
         }
         if (tables.runners().rows().size() >= MAX_RUNNERS) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT, "a cluster has at most %s runners".formatted(MAX_RUNNERS));
+            throw Refusal.conflict("a cluster has at most %s runners".formatted(MAX_RUNNERS));
         }
         return new Proposed(new Event.RunnerRegistered(c.runner(), c.name()));
     }
@@ -267,7 +266,7 @@ final class JobPlans {
     static JobRow job(TablesView tables, long id) {
         return tables.jobs()
                 .get(id)
-                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no backup schedule " + id));
+                .orElseThrow(() -> Refusal.notFound("no backup schedule " + id));
     }
 
     private static List<String> names(TablesView tables, JobRow job) {
@@ -280,9 +279,5 @@ final class JobPlans {
      */
     private static String oneLine(String text) {
         return Utf8.oneLine(text, MAX_TEXT);
-    }
-
-    private static Refusal invalid(String message) {
-        return new Refusal(ErrorCode.INVALID, message);
     }
 }

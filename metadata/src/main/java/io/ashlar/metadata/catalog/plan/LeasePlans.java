@@ -70,8 +70,7 @@ final class LeasePlans {
         boolean published = !volume.publications().rows().isEmpty();
         boolean encrypted = volume.policy().key().isPresent();
         if (report == null && (volume.origin().isPresent() || published || encrypted)) {
-            throw new Refusal(
-                    ErrorCode.UNAVAILABLE,
+            throw Refusal.unavailable(
                     "volume '%s' is %s, and server '%s' has not yet reported whether it supports that: try again in a moment"
                             .formatted(
                                     volume.name(),
@@ -118,8 +117,7 @@ final class LeasePlans {
                 "volume '%s' requires %s copies of each write"
                         .formatted(volume.name(), volume.policy().minCopies());
         if (report.isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.UNAVAILABLE,
+            throw Refusal.unavailable(
                     "%s, and server '%s' has not yet reported whether it supports that: try again in a moment"
                             .formatted(rule, server));
         }
@@ -140,8 +138,7 @@ final class LeasePlans {
         if (lease.equals(new Lease(c.epoch(), Optional.empty()))) {
             return new Answered(new Answer.Done());
         }
-        throw new Refusal(
-                ErrorCode.CONFLICT,
+        throw Refusal.conflict(
                 "volume '%s' is not held by this process of server '%s' in epoch %s: its epoch is %s"
                         .formatted(volume.name(), c.holder().server(), c.epoch(), lease.epoch()));
     }
@@ -149,6 +146,6 @@ final class LeasePlans {
     static VolumeRow volume(TablesView tables, VolumeId id) {
         return tables.volumes()
                 .get(id)
-                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no volume with id " + id));
+                .orElseThrow(() -> Refusal.notFound("no volume with id " + id));
     }
 }

@@ -34,21 +34,18 @@ final class MaintenancePlans {
     static Decision enter(TablesView tables, LeaderView leader, Command.EnterMaintenance c) {
         ServerRow row = ServerPlans.server(tables, c.server());
         if (c.duration().compareTo(SHORTEST) < 0 || c.duration().compareTo(LONGEST) > 0) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "maintenance mode must last between 1 second and 7 days; drain a server that is away for longer");
         }
         long now = leader.nowMillis();
         if (now == 0) {
-            throw new Refusal(
-                    ErrorCode.UNAVAILABLE,
+            throw Refusal.unavailable(
                     "the metadata leader has just been elected: try again in a moment");
         }
         if (!row.inMaintenance()) {
             Optional<String> risk = new MaintenanceRule(tables, leader, c.server()).risk(c.check());
             if (risk.isPresent()) {
-                throw new Refusal(
-                        ErrorCode.CONFLICT,
+                throw Refusal.conflict(
                         "server '%s' cannot enter maintenance mode: %s"
                                 .formatted(c.server(), risk.get()));
             }
@@ -130,7 +127,7 @@ final class MaintenancePlans {
     private static boolean isInSyncElsewhere(TablesView tables, ExtentRow extent) {
         return extent.current().stream()
                 .filter(mirror -> Availability.isOnline(tables, mirror))
-                .map(mirror -> tables.locations().get(mirror).orElseThrow().server())
+                .map(mirror -> Views.serverOf(tables, mirror))
                 .anyMatch(at -> !ServerPlans.server(tables, at).inMaintenance());
     }
 }

@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.plan;
 
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
@@ -25,8 +24,7 @@ final class MemberPlans {
 
     static Decision change(Command.ChangeMembers c) {
         if (c.changes().isEmpty() || c.changes().size() > MAX_CHANGES) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a batch has 1 to %s changes, not %s"
                             .formatted(MAX_CHANGES, c.changes().size()));
         }
@@ -51,8 +49,7 @@ final class MemberPlans {
         if (a.firstSeq() < 1
                 || a.keep().isEmpty()
                 || new HashSet<>(a.keep()).size() < a.keep().size()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "extent %s cannot be activated with the set %s from seq %s"
                             .formatted(a.extent(), a.keep(), a.firstSeq()));
         }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
@@ -25,13 +24,12 @@ final class MirrorPlans {
                         .get(c.extent())
                         .filter(r -> r.planVersion() == c.planVersion())
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.CONFLICT,
+                                Refusal.conflict(
                                         "extent " + c.extent() + " was replanned concurrently"));
         if (!row.mirrors().containsAll(c.mirrors())
                 || !c.mirrors().containsAll(row.inSync())
                 || !c.mirrors().containsAll(c.retiring())) {
-            throw new Refusal(ErrorCode.CONFLICT, c + " does not fit " + row);
+            throw Refusal.conflict(c + " does not fit " + row);
         }
         Counters next = tables.cluster().next();
         List<MirrorId> mirrors = new ArrayList<>(c.mirrors());
@@ -41,8 +39,7 @@ final class MirrorPlans {
                     DeviceRow device =
                             tables.devices()
                                     .get(id)
-                                    .orElseThrow(() ->
-                                            new Refusal(ErrorCode.NOT_FOUND, "no device " + id));
+                                    .orElseThrow(() -> Refusal.notFound("no device " + id));
                     MirrorId mirror = new MirrorId(next.nextMirror());
                     mirrors.add(mirror);
                     added.add(new LocationRow(mirror, row.id(), device.server(), id));

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -82,8 +81,7 @@ final class NamingPlans {
     private static void checkIdle(TablesView tables, VolumeRow volume) {
         Optional<String> user = RenameRule.user(tables, volume);
         if (user.isPresent()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "the old names of volume '%s' cannot be freed while %s, because a client could reconnect to another volume: wait until that ends, or rename it without --force"
                             .formatted(volume.name(), user.get()));
         }
@@ -96,8 +94,7 @@ final class NamingPlans {
     private static void checkServersForgetNames(TablesView tables) {
         for (ServerRow server : tables.servers().rows()) {
             if (server.state() != ServerState.ALIVE && server.nvme().isEmpty()) {
-                throw new Refusal(
-                        ErrorCode.CONFLICT,
+                throw Refusal.conflict(
                         "names cannot be freed while server '%s' is down: start or remove it, or rename without --force"
                                 .formatted(server.id()));
             }
@@ -106,14 +103,12 @@ final class NamingPlans {
 
     private static void checkMayKeepName(VolumeRow volume, String to) {
         if (CSI_NAME.matcher(volume.name()).matches()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "volume '%s' was created for Kubernetes, which finds it by this name: delete its PersistentVolume with the reclaim policy Retain, then add --force"
                             .formatted(volume.name()));
         }
         if (RenameRule.formerNames(volume, to).size() > RenameRule.MAX_FORMER_NAMES) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '%s' has %s former names, which is the maximum: detach its clients, then add --force to free them"
                             .formatted(volume.name(), RenameRule.MAX_FORMER_NAMES));
         }
@@ -127,8 +122,7 @@ final class NamingPlans {
         if (CompressionRule.compresses(volume)
                 && VolumeCompression.of(next) == VolumeCompression.OFF
                 && tables.rewrites().get(volume.id()).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "volume '%s' is being rewritten, in space that is reserved for compressed data: turn compression off when that has ended, see 'ashlar rewrite list'"
                             .formatted(volume.name()));
         }
@@ -159,8 +153,7 @@ final class NamingPlans {
         checkLimits(next);
         for (String key : c.set().keySet()) {
             if (c.remove().contains(key)) {
-                throw new Refusal(
-                        ErrorCode.INVALID, "label '" + key + "' cannot be both set and removed");
+                throw Refusal.invalid("label '" + key + "' cannot be both set and removed");
             }
         }
         return next;
@@ -177,7 +170,7 @@ final class NamingPlans {
     static void checkLabels(Map<String, String> labels) {
         for (SystemLabel label : SystemLabel.among(labels.keySet())) {
             if (label.isSetByEvents()) {
-                throw new Refusal(ErrorCode.INVALID, String.valueOf(label.refusal().getMessage()));
+                throw Refusal.invalid(String.valueOf(label.refusal().getMessage()));
             }
         }
         checkLimits(labels);
@@ -189,16 +182,14 @@ final class NamingPlans {
         VolumeCompression wanted = VolumeCompression.of(labels);
         if (!labels.getOrDefault(VolumeCompression.LABEL, wanted.toString())
                 .equals(wanted.toString())) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "the label '" + VolumeCompression.LABEL + "' must be zstd or off");
         }
         if (wanted == VolumeCompression.OFF) {
             return;
         }
         if (policy.key().isPresent()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "an encrypted volume cannot be compressed, because devices store only its ciphertext: to have both, put the devices on dm-crypt");
         }
 

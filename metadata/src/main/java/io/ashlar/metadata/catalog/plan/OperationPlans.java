@@ -45,8 +45,7 @@ final class OperationPlans {
         }
         checkNoJob(tables, c.volume(), now);
         if (OperationRule.isBusy(tables, token.id(), now)) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "token '%s' has %s running jobs, which is the maximum: try again when one has ended"
                             .formatted(token.name(), OperationRule.MAX_RUNNING));
         }
@@ -77,16 +76,14 @@ final class OperationPlans {
     /** Two jobs could mix their writes, and a job would lose track of a volume that is renamed. */
     static void checkNoJob(TablesView tables, String volume, long now) {
         if (OperationRule.isInUse(tables, volume, now)) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "a job of the API is working on volume '%s': try again when it has ended"
                             .formatted(volume));
         }
     }
 
     private static Refusal replaced(String volume) {
-        return new Refusal(
-                ErrorCode.CONFLICT,
+        return Refusal.conflict(
                 "another volume has taken the name '%s' since this job was first started"
                         .formatted(volume));
     }
@@ -94,8 +91,7 @@ final class OperationPlans {
     static Decision update(TablesView tables, LeaderView leader, Command.UpdateOperation c) {
         if (!(c.progress() >= 0 && c.progress() <= 1)
                 || Utf8.length(c.result()) > OperationRow.MAX_RESULT_BYTES) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "an operation's progress must be from 0 to 1, and its result at most %s bytes"
                             .formatted(OperationRow.MAX_RESULT_BYTES));
         }
@@ -134,8 +130,7 @@ final class OperationPlans {
     static Decision cancel(TablesView tables, LeaderView leader, Command.CancelOperation c) {
         OperationRow row =
                 OperationRule.find(tables, c.id())
-                        .orElseThrow(
-                                () -> new Refusal(ErrorCode.NOT_FOUND, "there is no job " + c.id()))
+                        .orElseThrow(() -> Refusal.notFound("there is no job " + c.id()))
                         .row();
         return OperationRule.isActive(row, leader.clockMillis()) && !row.cancelling()
                 ? new Proposed(

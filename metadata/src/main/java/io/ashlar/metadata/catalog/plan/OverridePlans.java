@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.plan;
 import static io.ashlar.metadata.catalog.plan.Decision.Answered;
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -11,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
@@ -50,22 +50,19 @@ final class OverridePlans {
         ExtentRow row =
                 tables.extents()
                         .get(c.extent())
-                        .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND, "no extent with id " + c.extent()));
+                        .orElseThrow(() -> Refusal.notFound("no extent with id " + c.extent()));
         if (row.overrides().stream().anyMatch(made -> repeats(c, made))) {
             return new Answered(new Answer.Done());
         }
         if (row.setVersion() != c.setVersion()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "the in-sync set of extent %s has changed to %s meanwhile: check the volume again"
                             .formatted(row.id(), row.inSync()));
         }
         List<MirrorId> kept = kept(tables, row, c.mirror());
         List<MirrorId> abandoned = new ArrayList<>(row.inSync());
         abandoned.removeAll(kept);
-        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        VolumeRow volume = tables.volumes().require(row.volume());
         if (!row.current().contains(c.mirror())) {
             PromotionCheck check = new PromotionCheck(tables, leader, volume, row);
             if (check.examine(c.mirror(), acceptZeros) == MirrorContent.MISSING) {
@@ -98,11 +95,10 @@ final class OverridePlans {
             boolean checked =
                     row.get().current().stream()
                             .filter(mirror -> Availability.isOnline(tables, mirror))
-                            .allMatch(mirror ->
-                                    states.isChecked(tables.locations().get(mirror).orElseThrow()));
+                            .allMatch(
+                                    mirror -> states.isChecked(tables.locations().require(mirror)));
             if (!checked || !row.get().current().contains(c.mirror())) {
-                throw new Refusal(
-                        ErrorCode.CONFLICT,
+                throw Refusal.conflict(
                         "resuming extent %s could lose flushed writes: a mirror was rolled back, or its server has just restarted"
                                 .formatted(c.extent()));
             }
@@ -122,8 +118,7 @@ final class OverridePlans {
         if (text.isBlank()
                 || text.length() > most
                 || text.chars().anyMatch(Character::isISOControl)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "the %s must be 1 to %s characters on one line".formatted(what, most));
         }
     }
@@ -135,20 +130,17 @@ final class OverridePlans {
      */
     private static List<MirrorId> kept(TablesView tables, ExtentRow row, MirrorId chosen) {
         if (!row.mirrors().contains(chosen)) {
-            throw new Refusal(
-                    ErrorCode.NOT_FOUND,
+            throw Refusal.notFound(
                     "mirror %s does not belong to extent %s, whose mirrors are %s"
                             .formatted(chosen, row.id(), row.mirrors()));
         }
         if (row.inSync().equals(List.of(chosen)) && row.rolledBack().isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "mirror %s is already the only one in sync: bring its server back"
                             .formatted(chosen));
         }
         if (!Availability.isOnline(tables, chosen)) {
-            throw new Refusal(
-                    ErrorCode.UNAVAILABLE,
+            throw Refusal.unavailable(
                     "mirror %s is not reachable: server '%s' is not alive or its device failed; start it first"
                             .formatted(chosen, server(tables, chosen)));
         }
@@ -157,8 +149,7 @@ final class OverridePlans {
         boolean member = row.current().contains(chosen);
         boolean allOnline = online.size() == row.inSync().size();
         if (allOnline || (!member && !online.isEmpty())) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "extent %s needs no override: mirror %s is in sync, server '%s' is alive and its device is online%s"
                             .formatted(
                                     row.id(),
@@ -173,6 +164,6 @@ final class OverridePlans {
     }
 
     private static String server(TablesView tables, MirrorId mirror) {
-        return tables.locations().get(mirror).orElseThrow().server().name();
+        return Views.serverOf(tables, mirror).name();
     }
 }

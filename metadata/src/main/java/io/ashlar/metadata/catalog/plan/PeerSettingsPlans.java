@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
@@ -23,7 +22,7 @@ final class PeerSettingsPlans {
         }
         if (c.every().seconds() < ReplicationSettings.MIN_SECONDS
                 || c.every().seconds() > ReplicationSettings.MAX_SECONDS) {
-            throw new Refusal(ErrorCode.INVALID, "the period must be 5s to 1w");
+            throw Refusal.invalid("the period must be 5s to 1w");
         }
         Optional<GroupSettings> known = tables.table(Schema.PEER_SETTINGS).get(c.name());
         return !row.state().role().offers()

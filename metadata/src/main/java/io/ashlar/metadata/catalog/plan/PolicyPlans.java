@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -43,15 +42,13 @@ final class PolicyPlans {
             return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));
         }
         if (!row.policy().equals(c.expected())) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '"
                             + row.name()
                             + "' was changed meanwhile: check its settings, and try again");
         }
         if (!c.next().sameKey(row.policy())) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "volume '%s' was created %s, which cannot be changed: copy it to another volume instead"
                             .formatted(
                                     row.name(),
@@ -87,16 +84,15 @@ final class PolicyPlans {
     private static void checkMovesFit(
             TablesView tables, Placement placement, VolumeRow volume, VolumePolicy next) {
         for (ExtentId id : volume.extents()) {
-            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            ExtentRow extent = tables.extents().require(id);
             long bytes = volume.extentSize(extent.index());
             Set<ServerId> servers = new HashSet<>();
             Set<String> zones = new HashSet<>();
             for (MirrorId mirror : Eligibility.compliant(tables, next, extent.mirrors())) {
-                servers.add(tables.locations().get(mirror).orElseThrow().server());
+                servers.add(Views.serverOf(tables, mirror));
             }
             while (servers.size() < next.mirrors()) {
-                servers.forEach(
-                        server -> zones.add(tables.servers().get(server).orElseThrow().zone()));
+                servers.forEach(server -> zones.add(tables.servers().require(server).zone()));
                 servers.add(
                         placement
                                 .placeOne(next, servers, zones, bytes)

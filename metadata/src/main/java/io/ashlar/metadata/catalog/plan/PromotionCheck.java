@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -41,14 +40,12 @@ record PromotionCheck(TablesView tables, LeaderView leader, VolumeRow volume, Ex
                 "mirror %s on server '%s' %s".formatted(mirror, server(mirror), defect.get());
         // Repair would delete the complete mirror in favour of the empty one.
         if (complete.isPresent() && (!acceptZeros || content == MirrorContent.MISSING)) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "%s: promote mirror %s on server '%s' instead"
                             .formatted(problem, complete.get(), server(complete.get())));
         }
         if (!acceptZeros) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     problem
                             + ", so blocks would read as zeros: start any server that had the data, save what is left with 'ashlar device export', or add --accept-zeros");
         }
@@ -64,8 +61,7 @@ record PromotionCheck(TablesView tables, LeaderView leader, VolumeRow volume, Ex
     }
 
     private Refusal notReported(MirrorId mirror) {
-        return new Refusal(
-                ErrorCode.UNAVAILABLE,
+        return Refusal.unavailable(
                 "server '%s' has not yet reported what mirror %s contains: try again in a moment. It reports the first %s mirrors of its unavailable extents"
                         .formatted(server(mirror), mirror, MirrorCheck.MAX_CANDIDATES));
     }
@@ -81,6 +77,6 @@ record PromotionCheck(TablesView tables, LeaderView leader, VolumeRow volume, Ex
     }
 
     private ServerId server(MirrorId mirror) {
-        return tables.locations().get(mirror).orElseThrow().server();
+        return Views.serverOf(tables, mirror);
     }
 }

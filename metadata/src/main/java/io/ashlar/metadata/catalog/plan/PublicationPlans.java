@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.Nqn;
 import io.ashlar.common.id.SnapshotName;
@@ -131,8 +130,7 @@ final class PublicationPlans {
             Command.PublishVolume plain,
             boolean required) {
         if (!Publications.isHost(plain.node()) || (required && NodeNqn.isNodeId(plain.node()))) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "'%s' cannot authenticate: only NVMe hosts outside Kubernetes can"
                             .formatted(plain.node()));
         }
@@ -166,20 +164,17 @@ final class PublicationPlans {
         PathStates states = new PathStates(tables, leader);
         if (states.connections()
                 .anyMatch(path -> path.subsystem().equals(key) && !path.authenticated())) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "NVMe host %s is connected to %s without authentication, and would lose those paths: first add its secret as install/security.md describes, or disconnect it"
                             .formatted(host, target.label()));
         }
         if (states.known().lost().containsKey(key)) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "NVMe host %s has lost its last path to %s, and may try to reconnect without a secret: first connect it again, or unpublish the volume"
                             .formatted(host, target.label()));
         }
         if (!states.unreported().isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.UNAVAILABLE,
+            throw Refusal.unavailable(
                     "the metadata leader does not know the NVMe paths on %s yet: try again in a moment"
                             .formatted(Placement.names(states.unreported())));
         }
@@ -219,19 +214,16 @@ final class PublicationPlans {
 
     private static void checkNode(String node) {
         if (Publications.isHost(node) && !Nqn.isValid(node)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a host's NQN must have 5 to 223 printable ASCII characters, and no spaces");
         }
         if (NodeNqn.parse(node).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "'%s' ends with a publication's number: publish to '%s'"
                             .formatted(node, NodeNqn.withoutNumber(node)));
         }
         if (node.isEmpty() || node.length() > MAX_NODE_NAME || !Utf8.isOneLine(node)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a node's name must have 1 to "
                             + MAX_NODE_NAME
                             + " characters, and no control characters");
@@ -240,23 +232,19 @@ final class PublicationPlans {
 
     private static void checkSnapshot(Target target, SnapshotRow snapshot, String node) {
         if (!Publications.isHost(node)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "%s can be published only to NVMe hosts; NBD clients attach it by its name"
                             .formatted(target.label()));
         }
         if (!snapshot.taken()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
-                    target.label() + " is not taken yet: try again in a moment");
+            throw Refusal.conflict(target.label() + " is not taken yet: try again in a moment");
         }
     }
 
     private static void checkSame(
             Target target, Publication existing, boolean readOnly, boolean shared) {
         if (existing.readOnly() != readOnly || existing.shared() != shared) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
+            throw Refusal.alreadyExists(
                     "%s is published to node '%s' already, %s and %s"
                             .formatted(
                                     target.label(),
@@ -270,14 +258,12 @@ final class PublicationPlans {
         List<Publication> others = target.publications().rows();
         for (Publication other : others) {
             if (!shared || !other.shared()) {
-                throw new Refusal(
-                        ErrorCode.IN_USE,
+                throw Refusal.inUse(
                         "%s is published to node '%s'".formatted(target.label(), other.node()));
             }
         }
         if (others.size() >= Publications.MOST) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "%s is published to %s nodes, which is the maximum"
                             .formatted(target.label(), Publications.MOST));
         }
@@ -287,8 +273,7 @@ final class PublicationPlans {
     private static void checkNvme(TablesView tables, LeaderView leader) {
         SnapshotPlans.checkServers(tables, leader.reports(), Feature.NVME, "NVMe");
         if (tables.servers().rows().stream().allMatch(row -> row.nvme().isEmpty())) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "no server listens for NVMe: start the servers with --nvme HOST");
         }
     }

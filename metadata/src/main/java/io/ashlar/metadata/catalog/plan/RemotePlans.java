@@ -20,9 +20,7 @@ final class RemotePlans {
         Optional<RemoteRow> before = tables.table(Schema.REMOTES).get(c.name());
         if (before.isEmpty()
                 && tables.table(Schema.REMOTES).rows().size() >= RemoteRow.MAX_REMOTES) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
-                    "a cluster has at most " + RemoteRow.MAX_REMOTES + " remotes");
+            throw Refusal.invalid("a cluster has at most " + RemoteRow.MAX_REMOTES + " remotes");
         }
         return changed(
                 c.name(),
@@ -39,8 +37,7 @@ final class RemotePlans {
     static Decision remove(TablesView tables, Command.RemoveRemote c) {
         for (ReplicationRow group : tables.table(Schema.REPLICATIONS).rows()) {
             if (group.remote().equals(c.name()) && !group.state().role().offers()) {
-                throw new Refusal(
-                        ErrorCode.IN_USE,
+                throw Refusal.inUse(
                         "group '%s' is a replica of remote '%s': promote or delete it first"
                                 .formatted(group.name(), c.name()));
             }
@@ -74,8 +71,7 @@ final class RemotePlans {
     private static RemoteRow existing(TablesView tables, String name) {
         return tables.table(Schema.REMOTES)
                 .get(name)
-                .orElseThrow(() ->
-                        new Refusal(ErrorCode.NOT_FOUND, "there is no remote '" + name + "'"));
+                .orElseThrow(() -> Refusal.notFound("there is no remote '" + name + "'"));
     }
 
     private static Decision changed(

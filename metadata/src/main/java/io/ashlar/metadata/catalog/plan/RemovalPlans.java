@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.plan;
 
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
@@ -45,35 +44,27 @@ final class RemovalPlans {
     static Decision server(TablesView tables, ServerId server) {
         ServerRow row = ServerPlans.server(tables, server);
         if (row.state() == ServerState.ALIVE) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "server '%s' is alive: drain it, stop it, and remove it then"
                             .formatted(server));
         }
         refuseIfNeeded(
                 tables,
                 "server '" + server + "'",
-                tables.devices().rows().stream()
-                        .filter(device -> device.server().equals(server))
-                        .map(DeviceRow::id)
-                        .collect(Collectors.toSet()));
+                Views.devicesOf(tables, server).map(DeviceRow::id).collect(Collectors.toSet()));
         return new Proposed(new Event.ServerRemoved(server, row.nonce()));
     }
 
     static Decision device(TablesView tables, Command.RemoveDevice c) {
         DeviceRow row =
-                tables.devices()
-                        .get(c.device())
-                        .filter(device -> device.server().equals(c.server()))
+                Views.deviceOnServer(tables, c.device(), c.server())
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND,
+                                Refusal.notFound(
                                         "server '%s' has no device %s"
                                                 .formatted(c.server(), c.device())));
         String what = "device %s of server '%s'".formatted(row.path(), c.server());
         if (row.state() == DeviceState.ONLINE) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     what + " is online: start its server without it, and remove it then");
         }
         refuseIfNeeded(tables, what, Set.of(c.device()));
@@ -92,7 +83,7 @@ final class RemovalPlans {
                             DeviceMirror.first(device),
                             DeviceMirror.last(device),
                             (key, at) -> {
-                                VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
+                                VolumeRow volume = tables.volumes().require(at.volume());
                                 String name =
                                         volume.deleted()
                                                 ? VolumeNames.of(tables, volume)
@@ -102,14 +93,13 @@ final class RemovalPlans {
                                                                 ? " (deleted, but kept until it expires or 'ashlar volume purge' removes it)"
                                                                 : "");
                                 volumes.add(name);
-                                ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
+                                ExtentRow extent = tables.extents().require(at.extent());
                                 if (extent.inSync().equals(List.of(key.mirror()))) {
                                     only.add(name);
                                 }
                             });
         }
-        throw new Refusal(
-                ErrorCode.IN_USE,
+        throw Refusal.inUse(
                 only.isEmpty()
                         ? "%s still has mirrors, of volumes %s: they are rebuilt on other servers after the delay set by 'ashlar settings --repair-after', or at once when the server is drained"
                                 .formatted(what, named(volumes))

@@ -46,24 +46,21 @@ final class ReplicationPlans {
             return DONE;
         }
         if (existing.isPresent()) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
+            throw Refusal.alreadyExists(
                     "another replication group has the name '" + c.name() + "'");
         }
         if (tables.table(Schema.REMOTES).get(c.remote()).isEmpty()
                 && tables.tokens().rows().stream()
                         .noneMatch(token ->
                                 token.prefix().equals(RemoteRow.tokenPrefix(c.remote())))) {
-            throw new Refusal(
-                    ErrorCode.NOT_FOUND,
+            throw Refusal.notFound(
                     "remote '%s' is unknown: give it a token with 'ashlar token create NAME --role replication --remote REMOTE'"
                             .formatted(c.remote()));
         }
         if (c.volumes().isEmpty()
                 || c.volumes().size() > ReplicationRow.MAX_VOLUMES
                 || Set.copyOf(c.volumes()).size() < c.volumes().size()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a replication group has 1 to %s different volumes"
                             .formatted(ReplicationRow.MAX_VOLUMES));
         }
@@ -72,8 +69,7 @@ final class ReplicationPlans {
         if (volumes.stream().mapToInt(volume -> volume.extents().size()).sum()
                         > VolumePlans.MAX_EXTENTS
                 || tables.table(Schema.REPLICATIONS).rows().size() >= ReplicationRow.MAX_GROUPS) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a cluster has at most %s replication groups, and a new group at most %s extents"
                             .formatted(ReplicationRow.MAX_GROUPS, VolumePlans.MAX_EXTENTS));
         }
@@ -109,8 +105,7 @@ final class ReplicationPlans {
     static Decision delete(TablesView tables, Command.DeleteReplication c) {
         ReplicationRow row = existing(tables, c.name());
         if (row.state().role().offers() == c.volumes()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     (c.volumes()
                                     ? "group '%s' is not a replica, so its volumes are not deleted with it"
                                     : "group '%s' is a replica: promote it to keep its volumes, or add --volumes to delete them too")
@@ -220,7 +215,7 @@ final class ReplicationPlans {
     }
 
     static Refusal notFound(String name) {
-        return new Refusal(ErrorCode.NOT_FOUND, "there is no replication group '" + name + "'");
+        return Refusal.notFound("there is no replication group '" + name + "'");
     }
 
     static Decision changed(

@@ -53,8 +53,7 @@ final class RewritePlans {
         }
         if (volume.publications().changes() != c.publicationChanges()
                 || before.filter(row -> !row.admits(wanted)).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '%s' was published or rewritten meanwhile: try again"
                             .formatted(volume.name()));
         }
@@ -69,11 +68,10 @@ final class RewritePlans {
             TablesView tables, LeaderView leader, VolumeRow volume, RewriteRow wanted) {
         ReplicationRule.fenced(tables, volume.id())
                 .ifPresent(reason -> {
-                    throw new Refusal(ErrorCode.IN_USE, reason);
+                    throw Refusal.inUse(reason);
                 });
         if (!volume.publications().rows().isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' first"
                             .formatted(
                                     volume.name(), volume.publications().rows().getFirst().node()));
@@ -81,14 +79,12 @@ final class RewritePlans {
         VolumePlans.checkName("snapshot", wanted.previous());
         if (Views.namedSnapshots(tables, volume.id()).stream()
                 .anyMatch(row -> row.name().equals(wanted.previous()))) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "snapshot '%s@%s' was created meanwhile: try again"
                             .formatted(volume.name(), wanted.previous()));
         }
         if (tables.rewrites().rows().size() >= MAX_REWRITES) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "%s rewrites have not ended, which is the maximum: see 'ashlar rewrite list'"
                             .formatted(MAX_REWRITES));
         }
@@ -97,8 +93,7 @@ final class RewritePlans {
 
     private static void checkInterrupted(VolumeRow volume, RewriteRow row, long now) {
         if (row.imported()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "the %s of volume '%s' is from imported tables, and may have ended since their export: if so, run 'ashlar rewrite abandon %s --accept-mixed-content --force', and otherwise add --force"
                             .formatted(row.source().kind().word(), volume.name(), volume.name()));
         }
@@ -123,8 +118,7 @@ final class RewritePlans {
                         source.keyFile(),
                         wanted.owner())
                 .anyMatch(text -> text.length() > MAX_TEXT)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "the names and paths of a rewrite have at most %s characters"
                             .formatted(MAX_TEXT));
         }
@@ -132,8 +126,7 @@ final class RewritePlans {
             SnapshotPlans.snapshot(tables, volume, source.name());
         }
         if (!RewriteRule.hasSource(tables, wanted)) {
-            throw new Refusal(
-                    ErrorCode.NOT_FOUND,
+            throw Refusal.notFound(
                     "snapshot '%s@%s' was deleted meanwhile"
                             .formatted(volume.name(), source.name()));
         }
@@ -151,8 +144,7 @@ final class RewritePlans {
                 || next.reserved().size() > extents
                 || c.required().size() > extents
                 || next.failure().length() > MAX_TEXT) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "this is not a valid state of the rewrite of volume '%s'"
                             .formatted(volume.name()));
         }
@@ -183,7 +175,7 @@ final class RewritePlans {
         RewriteRow row = current(tables, c.volume(), c.attempt());
         if (c.end() == RewriteRow.End.FINISHED
                 && row.progress().phase() != RewriteProgress.Phase.WRITING) {
-            throw new Refusal(ErrorCode.INVALID, "a rewrite that is not writing cannot finish");
+            throw Refusal.invalid("a rewrite that is not writing cannot finish");
         }
         return new Proposed(new Event.RewriteEnded(c.volume(), c.attempt(), c.end()));
     }
@@ -207,11 +199,10 @@ final class RewritePlans {
                         RewriteRule.busy(tables, volume)
                                 .or(() -> ReplicationRule.fenced(tables, volume)))
                 .ifPresent(reason -> {
-                    throw new Refusal(ErrorCode.IN_USE, reason);
+                    throw Refusal.inUse(reason);
                 });
         if (Set.of(RewriteRow.NODE, ReplicationRow.NODE, DeletedVolume.NODE).contains(c.node())) {
-            throw new Refusal(
-                    ErrorCode.INVALID, "the node name '%s' is reserved".formatted(c.node()));
+            throw Refusal.invalid("the node name '%s' is reserved".formatted(c.node()));
         }
     }
 }

@@ -69,8 +69,7 @@ final class RolePlans {
             }
             case DEMOTED -> {
                 if (row.status().peerRole().equals(Optional.of(GroupRole.PRIMARY))) {
-                    throw new Refusal(
-                            ErrorCode.CONFLICT,
+                    throw Refusal.conflict(
                             "remote '%s' is the primary of group '%s': run 'ashlar replication rejoin' on the side that gives way"
                                     .formatted(row.remote(), row.name()));
                 }
@@ -85,8 +84,7 @@ final class RolePlans {
             return state;
         }
         if (ReplicationRule.extents(tables, row).stream().anyMatch(ExtentRow::overridden)) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "an override in group '%s' has not taken effect yet: try again"
                             .formatted(row.name()));
         }
@@ -94,8 +92,7 @@ final class RolePlans {
                 ReplicationRule.withoutLostPoints(
                         tables, row, state.afterLosses(ReplicationRule.losses(tables, row)));
         if (state.content() != ReplicationState.Content.OWN && state.points().isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "group '%s' has no complete point, so it has no consistent content"
                             .formatted(row.name()));
         }
@@ -108,8 +105,7 @@ final class RolePlans {
         }
         requireRemote(tables, row);
         if (!row.isSplit()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "remote '%s' is not known to be a primary of group '%s': see 'ashlar replication show %s'"
                             .formatted(row.remote(), row.name(), row.name()));
         }
@@ -118,8 +114,7 @@ final class RolePlans {
 
     private static void requireRemote(TablesView tables, ReplicationRow row) {
         if (tables.table(Schema.REMOTES).get(row.remote()).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.NOT_FOUND,
+            throw Refusal.notFound(
                     "this cluster cannot reach remote '%s': add it with 'ashlar remote add'"
                             .formatted(row.remote()));
         }
@@ -216,8 +211,7 @@ final class RolePlans {
                 && state.newest().filter(last -> last.id() == point).isPresent()) {
             return state;
         }
-        throw new Refusal(
-                ErrorCode.CONFLICT,
+        throw Refusal.conflict(
                 "group '%s' has the role %s, and the caller does not have its final point"
                         .formatted(row.name(), state.role()));
     }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -68,23 +67,18 @@ final class RollbackPlans {
         DeviceRow device = ServerPlans.device(tables, server.id(), found.device());
         ExtentRow extent =
                 RecoveryRule.extentOf(tables, found)
-                        .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND,
-                                        "no extent with id " + found.extent()));
+                        .orElseThrow(() -> Refusal.notFound("no extent with id " + found.extent()));
         if (extent.mirrors().contains(found.mirror())) {
             return new Decision.Answered(new Answer.Done());
         }
         if (!tables.cluster().knownMirrors().has(found.mirror().value())
                 || tables.locations().get(found.mirror()).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "mirror %s is not a former mirror of extent %s"
                             .formatted(found.mirror(), extent.id()));
         }
         if (!RecoveryRule.isUnavailable(tables, extent)) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "extent %s has a reachable in-sync mirror".formatted(extent.id()));
         }
         return new Decision.Proposed(
@@ -105,8 +99,7 @@ final class RollbackPlans {
 
     static void checkSize(List<?> items, int max) {
         if (items.size() > max) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a report has at most %s entries, not %s".formatted(max, items.size()));
         }
     }

@@ -48,15 +48,14 @@ final class SchedulePlans {
     /** Returns the ids of volumes that are to be snapshotted at the same instant. */
     static List<VolumeId> volumes(TablesView tables, List<String> names) {
         if (names.isEmpty() || names.size() > SnapshotPlans.MAX_PER_GROUP) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "name 1 to %s volumes, not %s"
                             .formatted(SnapshotPlans.MAX_PER_GROUP, names.size()));
         }
         List<VolumeId> volumes =
                 names.stream().map(name -> Views.named(tables, name).id()).toList();
         if (new HashSet<>(volumes).size() < volumes.size()) {
-            throw new Refusal(ErrorCode.INVALID, "the same volume is listed twice");
+            throw Refusal.invalid("the same volume is listed twice");
         }
         return volumes;
     }
@@ -85,8 +84,7 @@ final class SchedulePlans {
         if (ScheduleSettings.isTooLong(recurrence.every())
                 || recurrence.atSeconds() < 0
                 || recurrence.atSeconds() >= DAY) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "the period of a snapshot schedule is at most a year, and its start must be a time of day");
         }
     }
@@ -110,8 +108,7 @@ final class SchedulePlans {
                             .findFirst()
                             .map(id -> Views.name(tables, id));
             if (common.isPresent() && !SelectorRule.isDerived(tables, row)) {
-                throw new Refusal(
-                        ErrorCode.ALREADY_EXISTS,
+                throw Refusal.alreadyExists(
                         "volume '%s' already has a schedule with the period %s, for the volumes %s: remove it first with 'ashlar snapshot unschedule'"
                                 .formatted(common.get(), c.every(), names(tables, row)));
             }
@@ -127,7 +124,7 @@ final class SchedulePlans {
     private static void checkKeep(
             TablesView tables, Command.SetSchedule c, List<VolumeId> volumes) {
         if (c.keep() < 1) {
-            throw new Refusal(ErrorCode.INVALID, "keep at least 1 snapshot, not " + c.keep());
+            throw Refusal.invalid("keep at least 1 snapshot, not " + c.keep());
         }
         for (VolumeId volume : volumes) {
             long others =
@@ -136,8 +133,7 @@ final class SchedulePlans {
                             .mapToLong(row -> row.keep() + 1L)
                             .sum();
             if (others + c.keep() >= SnapshotPlans.MAX_PER_VOLUME) {
-                throw new Refusal(
-                        ErrorCode.INVALID,
+                throw Refusal.invalid(
                         "volume '%s' can keep %s snapshots of this schedule at most"
                                 .formatted(
                                         Views.name(tables, volume),
@@ -154,8 +150,7 @@ final class SchedulePlans {
         ScheduleRow row =
                 tables.schedules()
                         .get(c.schedule())
-                        .orElseThrow(() ->
-                                new Refusal(ErrorCode.NOT_FOUND, "no schedule " + c.schedule()));
+                        .orElseThrow(() -> Refusal.notFound("no schedule " + c.schedule()));
         SelectorPlans.checkNotDerived(tables, row.id(), row.volumes());
         return new Proposed(new Event.ScheduleRemoved(c.schedule(), c.snapshots()));
     }
@@ -170,8 +165,7 @@ final class SchedulePlans {
                         .get(c.schedule())
                         .filter(row -> row.lastMillis() != c.moment())
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.CONFLICT,
+                                Refusal.conflict(
                                         "the schedule has already run for this time, or was removed"));
         String name = "auto-" + time(c.now()) + "-" + schedule.every();
         List<Command.WantedSnapshot> wanted =

@@ -43,7 +43,7 @@ final class SelectorPlans {
 
     static Decision set(TablesView tables, LeaderView leader, Command.SetSelector c) {
         if (c.labels().isEmpty()) {
-            throw new Refusal(ErrorCode.INVALID, "a selector needs at least one label");
+            throw Refusal.invalid("a selector needs at least one label");
         }
         NamingPlans.checkLabels(c.labels());
         check(tables, c.settings());
@@ -53,8 +53,7 @@ final class SelectorPlans {
         }
         if (before.isEmpty()
                 && tables.table(Schema.SELECTORS).rows().size() >= SelectorRow.MAX_SELECTORS) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a cluster has at most %s selectors".formatted(SelectorRow.MAX_SELECTORS));
         }
         SnapshotPlans.checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
@@ -70,8 +69,7 @@ final class SelectorPlans {
         }
         SchedulePlans.check(settings.recurrence());
         if (settings.keep() < 1 || settings.keep() >= SnapshotPlans.MAX_PER_VOLUME) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "keep 1 to %s snapshots, not %s"
                             .formatted(SnapshotPlans.MAX_PER_VOLUME - 1, settings.keep()));
         }
@@ -92,7 +90,7 @@ final class SelectorPlans {
         int budget = MAX_ASSIGNMENTS;
         for (VolumeId id : SelectorQueue.first(tables, MAX_ASSIGNMENTS)) {
             if (budget > 0) {
-                changes.add(matcher.plan(tables.volumes().get(id).orElseThrow()));
+                changes.add(matcher.plan(tables.volumes().require(id)));
                 budget -= weight(changes.getLast());
             }
         }
@@ -151,8 +149,7 @@ final class SelectorPlans {
     static void checkNotDerived(TablesView tables, long schedule, List<VolumeId> volumes) {
         Optional<SelectorRow> owner = SelectorRule.owner(tables, schedule, volumes);
         if (owner.isPresent()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '%s' has this schedule from selector %s: change the volume's labels, or remove the selector with '%s unschedule %s'"
                             .formatted(
                                     Views.name(tables, volumes.getFirst()),
@@ -185,7 +182,7 @@ final class SelectorPlans {
             for (VolumeId id : SchedulePlans.volumes(tables, c.volumes())) {
                 refuseIfAny(
                         tables,
-                        tables.volumes().get(id).orElseThrow(),
+                        tables.volumes().require(id),
                         row -> row.settings().purpose().equals(purpose),
                         "give it another schedule for this store");
             }

@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.plan;
 import static io.ashlar.metadata.catalog.plan.Decision.Answered;
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -13,6 +12,7 @@ import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.NvmeSlots;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
@@ -44,13 +44,11 @@ final class ServerPlans {
                 tables.cluster()
                         .id()
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.UNAVAILABLE,
+                                Refusal.unavailable(
                                         "the cluster is not formed yet; register again"));
         Optional<ServerRow> known = tables.servers().get(c.server());
         if (known.isPresent() && !known.get().identity().equals(c.identity())) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
+            throw Refusal.alreadyExists(
                     "server name '%s' belongs to another server (identity %s at %s, this one is %s): give this server another name, or its old directory"
                             .formatted(
                                     c.server(),
@@ -84,8 +82,7 @@ final class ServerPlans {
 
     private static void checkOffer(TablesView tables, Command.RegisterServer c) {
         if (c.devices().size() > MAX_DEVICES || c.zone().length() > MAX_ZONE) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "server '%s' may have at most %s devices and a zone of at most %s characters"
                             .formatted(c.server(), MAX_DEVICES, MAX_ZONE));
         }
@@ -93,16 +90,14 @@ final class ServerPlans {
         for (Command.OfferedDevice offered : c.devices()) {
             String what = "device " + offered.id() + " (" + offered.path() + ")";
             if (!seen.add(offered.id())) {
-                throw new Refusal(ErrorCode.INVALID, what + " is offered twice");
+                throw Refusal.invalid(what + " is offered twice");
             }
             if (offered.capacityBytes() <= 0) {
-                throw new Refusal(
-                        ErrorCode.INVALID, what + " has no capacity: " + offered.capacityBytes());
+                throw Refusal.invalid(what + " has no capacity: " + offered.capacityBytes());
             }
             Optional<DeviceRow> known = tables.devices().get(offered.id());
             if (known.isPresent() && !known.get().server().equals(c.server())) {
-                throw new Refusal(
-                        ErrorCode.ALREADY_EXISTS,
+                throw Refusal.alreadyExists(
                         "%s belongs to server '%s', not to '%s': bring it back there"
                                 .formatted(what, known.get().server(), c.server()));
             }
@@ -150,14 +145,12 @@ final class ServerPlans {
             return new Answered(new Answer.Done());
         }
         if (c.address().filter(at -> at.isWildcard() || at.port() == 0).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "hosts cannot reach server '%s' at %s: set their address with --advertise-nvme HOST:PORT"
                             .formatted(row.id(), c.address().get()));
         }
         if (NvmeSlots.of(tables, row).isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "%s servers listen for NVMe, which is the maximum: start server '%s' without --nvme"
                             .formatted(NvmePort.SLOTS, row.id()));
         }
@@ -166,21 +159,16 @@ final class ServerPlans {
 
     /** Returns the row of a device, which must belong to this server. */
     static DeviceRow device(TablesView tables, ServerId server, DeviceId device) {
-        return tables.devices()
-                .get(device)
-                .filter(d -> d.server().equals(server))
+        return Views.deviceOnServer(tables, device, server)
                 .orElseThrow(() ->
-                        new Refusal(
-                                ErrorCode.NOT_FOUND,
-                                "server '%s' has no device %s".formatted(server, device)));
+                        Refusal.notFound("server '%s' has no device %s".formatted(server, device)));
     }
 
     static Decision slow(TablesView tables, Command.SetDeviceSlow c) {
         DeviceRow row =
                 tables.devices()
                         .get(c.device())
-                        .orElseThrow(
-                                () -> new Refusal(ErrorCode.NOT_FOUND, "no device " + c.device()));
+                        .orElseThrow(() -> Refusal.notFound("no device " + c.device()));
         return row.slow() == c.slow()
                 ? new Answered(new Answer.Done())
                 : new Proposed(new Event.DeviceSlowChanged(c.device(), c.slow(), c.evidence()));
@@ -197,7 +185,7 @@ final class ServerPlans {
     static ServerRow server(TablesView tables, ServerId server) {
         return tables.servers()
                 .get(server)
-                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no server '" + server + "'"));
+                .orElseThrow(() -> Refusal.notFound("no server '" + server + "'"));
     }
 
     static Decision drain(TablesView tables, LeaderView leader, Command.DrainServer c) {
@@ -234,12 +222,9 @@ final class ServerPlans {
                 tables.servers()
                         .get(server)
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND,
-                                        "no server '" + server + "'; register it first"));
+                                Refusal.notFound("no server '" + server + "'; register it first"));
         if (row.nonce() != nonce) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "another process of server '" + server + "' has registered since");
         }
         return row;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
@@ -30,16 +29,14 @@ final class SnapshotGroupPlans {
         SnapshotRow row =
                 SnapshotGroups.planned(tables, c.volume(), c.snapshot())
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND,
+                                Refusal.notFound(
                                         "snapshot "
                                                 + c.snapshot()
                                                 + " is not waiting to be taken"));
         SnapshotGroup group =
                 row.group()
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.INVALID,
+                                Refusal.invalid(
                                         "snapshot "
                                                 + c.snapshot()
                                                 + " does not belong to a group"));
@@ -47,8 +44,7 @@ final class SnapshotGroupPlans {
             return new Answered(SnapshotGroups.answer(tables, group.first())); // a repeated command
         }
         if (!SnapshotGroups.canAdvance(tables, row, c.epoch(), c.stage())) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "snapshot %s is %s in epoch %s, and cannot be %s in epoch %s"
                             .formatted(
                                     c.snapshot(),
@@ -70,7 +66,7 @@ final class SnapshotGroupPlans {
                 SnapshotGroups.withGroup(tables, row.get()).stream()
                         .filter(other -> other.group().isPresent())
                         .filter(other -> isBehind(other.group().get()))
-                        .map(other -> tables.volumes().get(other.volume()).orElseThrow())
+                        .map(other -> tables.volumes().require(other.volume()))
                         .map(SnapshotGroupPlans::withHolder)
                         .collect(Collectors.joining(", "));
         return new Proposed(

@@ -18,10 +18,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotGroup;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -68,8 +65,7 @@ public final class SnapshotPlans {
             boolean together) {
         int most = together ? MAX_PER_GROUP : MAX_PER_REQUEST;
         if (snapshots.isEmpty() || snapshots.size() > most) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "name 1 to %s snapshots at once, not %s".formatted(most, snapshots.size()));
         }
         long next = tables.cluster().next().nextVolume();
@@ -111,8 +107,7 @@ public final class SnapshotPlans {
 
     private static void refuseDuplicateInGroup(VolumeRow volume, boolean together) {
         if (together) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "volume '%s' is named twice: a group can have only one snapshot of each volume"
                             .formatted(volume.name()));
         }
@@ -128,7 +123,7 @@ public final class SnapshotPlans {
             Optional<SnapshotRow> row =
                     tables.names()
                             .get(wanted.volume())
-                            .flatMap(v -> tables.snapshots().get(new SnapshotKey(v, id)))
+                            .flatMap(v -> Views.snapshot(tables, v, id))
                             .filter(snapshot -> !snapshot.deleted());
             if (row.isEmpty()) {
                 return new Answer.Rejected(
@@ -144,21 +139,18 @@ public final class SnapshotPlans {
     private static void checkFree(
             VolumeRow volume, String name, List<SnapshotRow> others, int deleted) {
         if (others.stream().anyMatch(row -> row.name().equals(name))) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
+            throw Refusal.alreadyExists(
                     "snapshot '%s@%s' exists; choose another name or delete it first"
                             .formatted(volume.name(), name));
         }
         int all = others.size() + deleted;
         if (all >= MAX_PER_VOLUME && others.isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "clones still copy from %s deleted snapshots of volume '%s', which is the maximum: try again later"
                             .formatted(all, volume.name()));
         }
         if (all >= MAX_PER_VOLUME) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "volume '%s' has %s snapshots, which is the maximum: delete one first, for example '%s@%s', the oldest"
                             .formatted(
                                     volume.name(),
@@ -174,16 +166,11 @@ public final class SnapshotPlans {
      */
     static void checkServers(
             TablesView tables, Map<ServerId, ServerReport> reports, Feature feature, String what) {
-        List<ServerId> alive =
-                tables.servers().rows().stream()
-                        .filter(row -> row.state() == ServerState.ALIVE)
-                        .map(ServerRow::id)
-                        .toList();
+        List<ServerId> alive = Views.liveServers(tables);
         for (ServerId server : alive) {
             ServerReport report = reports.get(server);
             if (report == null) {
-                throw new Refusal(
-                        ErrorCode.UNAVAILABLE,
+                throw Refusal.unavailable(
                         "server '%s' has not yet reported whether it supports %s: try again in a moment"
                                 .formatted(server, what));
             }
@@ -203,26 +190,22 @@ public final class SnapshotPlans {
 
     static Decision taken(TablesView tables, LeaderView leader, Command.SnapshotTaken c) {
         SnapshotRow row =
-                tables.snapshots()
-                        .get(new SnapshotKey(c.volume(), c.snapshot()))
+                Views.snapshot(tables, c.volume(), c.snapshot())
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND,
+                                Refusal.notFound(
                                         "volume %s has no snapshot %s"
                                                 .formatted(c.volume(), c.snapshot())));
         if (!row.cuts().isEmpty() && row.cuts().equals(c.cuts())) {
             return new Answered(new Answer.Done());
         }
-        VolumeRow volume = tables.volumes().get(c.volume()).orElseThrow();
+        VolumeRow volume = tables.volumes().require(c.volume());
         if (!SnapshotGroups.mayRecordPoint(row, c.epoch()) || volume.lease().epoch() != c.epoch()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "snapshot '%s@%s' cannot be taken in epoch %s: the lease or the snapshot has changed"
                             .formatted(volume.name(), row.name(), c.epoch()));
         }
         if (!covers(volume, row, c.cuts())) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "snapshot '%s@%s' lacks a snapshot point for an extent that the volume had when the snapshot was requested"
                             .formatted(volume.name(), row.name()));
         }
@@ -248,8 +231,7 @@ public final class SnapshotPlans {
         // coordinator is using. The epoch is about to end anyway, so the next epoch takes the
         // snapshot.
         if (volume.grownIn() == c.epoch() || c.cuts().size() != volume.extents().size()) {
-            throw new Refusal(
-                    ErrorCode.CONFLICT,
+            throw Refusal.conflict(
                     "volume '%s' has grown since snapshot '%s' was planned, and epoch %s may not have the new size"
                             .formatted(volume.name(), row.name(), c.epoch()));
         }
@@ -296,12 +278,10 @@ public final class SnapshotPlans {
                         .filter(snapshot -> snapshot.name().equals(name))
                         .findFirst()
                         .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND,
+                                Refusal.notFound(
                                         "no snapshot '%s@%s'".formatted(volume.name(), name)));
         if (JobRule.owns(tables, row)) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
+            throw Refusal.inUse(
                     "snapshot '%s@%s' belongs to a scheduled backup, and is deleted when that ends; 'ashlar backup unschedule' ends it now"
                             .formatted(volume.name(), name));
         }

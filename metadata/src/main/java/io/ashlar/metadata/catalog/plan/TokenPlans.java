@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
@@ -38,17 +37,16 @@ final class TokenPlans {
                 return new Answered(TokenRule.answer(tables, List.of(row), now));
             }
             if (row.name().equals(c.name())) {
-                throw new Refusal(
-                        ErrorCode.ALREADY_EXISTS,
+                throw Refusal.alreadyExists(
                         "token '%s' exists; choose another name or revoke it first"
                                 .formatted(c.name()));
             }
             if (row.hash().equals(c.hash())) {
-                throw invalid("another token has the same secret");
+                throw Refusal.invalid("another token has the same secret");
             }
         }
         if (all.size() >= TokenRow.MAX_TOKENS) {
-            throw invalid(
+            throw Refusal.invalid(
                     "a cluster has at most %s tokens, including expired ones: revoke one first"
                             .formatted(TokenRow.MAX_TOKENS));
         }
@@ -70,11 +68,11 @@ final class TokenPlans {
     private static void check(Command.CreateToken c, StorageQuota storage) {
         VolumePlans.checkName("token", c.name());
         if (!HASH.matcher(c.hash()).matches()) {
-            throw invalid("a token's hash must be 64 lower-case hexadecimal digits");
+            throw Refusal.invalid("a token's hash must be 64 lower-case hexadecimal digits");
         }
         Optional<String> remote = RemoteRow.ofTokenPrefix(c.prefix());
         if (remote.isPresent() != (c.role() == Role.REPLICATION)) {
-            throw invalid(
+            throw Refusal.invalid(
                     "the role replication needs --remote instead of --prefix, and no other role takes --remote");
         }
         if (remote.isPresent()) {
@@ -87,16 +85,17 @@ final class TokenPlans {
                 || storage.storedBytes() < 0
                 || storage.snapshots() < 0
                 || storage.snapshotBytes() < 0) {
-            throw invalid("a quota cannot be negative");
+            throw Refusal.invalid("a quota cannot be negative");
         }
         if (c.role() == Role.ADMIN
                 && !(c.prefix().isEmpty()
                         && c.quota().equals(Quota.NONE)
                         && storage.equals(StorageQuota.NONE))) {
-            throw invalid("an admin token cannot have a prefix or a quota: use the role volumes");
+            throw Refusal.invalid(
+                    "an admin token cannot have a prefix or a quota: use the role volumes");
         }
         if (c.lifetime().compareTo(MAX_LIFETIME) > 0 || !c.lifetime().isPositive()) {
-            throw invalid(
+            throw Refusal.invalid(
                     "a token must expire in the future, within %s days"
                             .formatted(MAX_LIFETIME.toDays()));
         }
@@ -107,10 +106,6 @@ final class TokenPlans {
                 .filter(row -> row.name().equals(c.name()))
                 .findFirst()
                 .map(row -> new Proposed(new Event.TokenRevoked(row.id())))
-                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no token '" + c.name() + "'"));
-    }
-
-    private static Refusal invalid(String message) {
-        return new Refusal(ErrorCode.INVALID, message);
+                .orElseThrow(() -> Refusal.notFound("no token '" + c.name() + "'"));
     }
 }

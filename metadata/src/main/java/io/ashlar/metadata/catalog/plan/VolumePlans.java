@@ -81,8 +81,7 @@ final class VolumePlans {
         }
         long extentBytes = extentBytes(c);
         if (!VolumeRow.isBlockSize(c.blockBytes())) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "block size %s of volume '%s' must be 512 or 4096"
                             .formatted(c.blockBytes(), c.name()));
         }
@@ -93,8 +92,7 @@ final class VolumePlans {
     /** Refuses a name that a volume has or reserves. The message names no other volume. */
     static void checkUnused(TablesView tables, String name) {
         if (tables.names().get(name).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
+            throw Refusal.alreadyExists(
                     !Views.namedOrRetained(tables, name).live()
                             ? "deleted volume '%s' still has snapshots; choose another name or delete them first"
                                     .formatted(name)
@@ -103,8 +101,7 @@ final class VolumePlans {
                                     + "' exists; choose another name or delete it first");
         }
         if (tables.formerNames().get(name).isPresent()) {
-            throw new Refusal(
-                    ErrorCode.ALREADY_EXISTS,
+            throw Refusal.alreadyExists(
                     "'%s' is reserved for the NBD clients of a renamed volume; choose another name, or see 'ashlar volume show %s'"
                             .formatted(name, name));
         }
@@ -120,12 +117,10 @@ final class VolumePlans {
     static VolumeRow existing(TablesView tables, VolumeId id) {
         VolumeRow row = LeasePlans.volume(tables, id);
         if (!row.live()) {
-            throw new Refusal(ErrorCode.NOT_FOUND, "volume '" + row.name() + "' was deleted");
+            throw Refusal.notFound("volume '" + row.name() + "' was deleted");
         }
         if (DrillVolume.isName(row.name())) {
-            throw new Refusal(
-                    ErrorCode.IN_USE,
-                    "volume " + id + " is the temporary volume of a restore drill");
+            throw Refusal.inUse("volume " + id + " is the temporary volume of a restore drill");
         }
         return row;
     }
@@ -133,8 +128,7 @@ final class VolumePlans {
     /** Checks the name of a volume, snapshot, runner or token. */
     static void checkName(String kind, String name) {
         if (!ObjectNames.isValid(name)) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "%s name '%s' must be %s".formatted(kind, name, ObjectNames.FORM));
         }
     }
@@ -142,8 +136,7 @@ final class VolumePlans {
     private static long extentBytes(Command.CreateVolume c) {
         long bytes = c.extentBytes() == 0 ? VolumePolicy.DEFAULT_EXTENT : c.extentBytes();
         if (bytes < MIN_EXTENT || bytes > MAX_EXTENT || bytes % MIN_EXTENT != 0) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "extent size "
                             + bytes
                             + " of volume '"
@@ -156,15 +149,13 @@ final class VolumePlans {
     /** Validates a volume size, and returns its number of extents. */
     static int extents(String volume, long size, long extentBytes, int blockBytes) {
         if (size < blockBytes || size % blockBytes != 0) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "size %s of volume '%s' must be a multiple of %s bytes, at least %s"
                             .formatted(size, volume, blockBytes, blockBytes));
         }
         long count = (size - 1) / extentBytes + 1;
         if (count > MAX_EXTENTS) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "size %s of volume '%s' needs %s extents of %s, but the maximum is %s: ask for at most %s, or for larger extents"
                             .formatted(
                                     new ByteSize(size),

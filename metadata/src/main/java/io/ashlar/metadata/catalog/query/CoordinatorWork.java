@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
@@ -85,7 +86,7 @@ public final class CoordinatorWork {
     private static Stream<VolumeRow> unsettled(TablesView tables, Set<VolumeId> snapshotting) {
         Set<VolumeId> unsettled = new TreeSet<>(snapshotting);
         tables.unsettled().scan((_, volume) -> unsettled.add(volume));
-        return unsettled.stream().map(id -> tables.volumes().get(id).orElseThrow());
+        return unsettled.stream().map(id -> tables.volumes().require(id));
     }
 
     static boolean uncoordinated(TablesView tables, VolumeRow volume) {
@@ -109,7 +110,7 @@ public final class CoordinatorWork {
                 snapshotting.contains(volume.id()) || FlattenRule.mustCopy(tables, volume);
         boolean trim = volume.needsTrim() && canTrim(tables, leader);
         for (ExtentId id : volume.extents()) {
-            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            ExtentRow extent = tables.extents().require(id);
             // An out-of-sync mirror counts as work only if it is reachable. Otherwise the volume
             // would be taken over again and again without progress.
             boolean work =
@@ -127,10 +128,10 @@ public final class CoordinatorWork {
             }
             List<ServerRow> members =
                     extent.current().stream()
-                            .map(mirror -> serverOf(tables, mirror))
+                            .map(mirror -> Views.serverOf(tables, mirror))
                             .distinct()
                             .filter(availability::has)
-                            .map(at -> tables.servers().get(at).orElseThrow())
+                            .map(at -> tables.servers().require(at))
                             .toList();
             if (!members.isEmpty()) {
                 return choose(tables, leader, availability, volume, members);
@@ -183,7 +184,7 @@ public final class CoordinatorWork {
     /** Returns the volumes that have planned snapshots and that {@code server} coordinates. */
     public static List<VolumeId> withPlannedSnapshots(TablesView tables, ServerId server) {
         return withPlannedSnapshots(tables).stream()
-                .filter(id -> holds(server, tables.volumes().get(id).orElseThrow()))
+                .filter(id -> holds(server, tables.volumes().require(id)))
                 .toList();
     }
 
@@ -214,7 +215,7 @@ public final class CoordinatorWork {
     }
 
     private static boolean moves(TablesView tables, VolumeRow volume, ExtentId id) {
-        ExtentRow extent = tables.extents().get(id).orElseThrow();
+        ExtentRow extent = tables.extents().require(id);
         return !extent.retiring().isEmpty() || extent.mirrors().size() != volume.policy().mirrors();
     }
 
@@ -226,12 +227,7 @@ public final class CoordinatorWork {
     }
 
     private static boolean isActivated(TablesView tables, VolumeRow volume) {
-        List<EpochStart> history =
-                tables.extents().get(volume.extents().getFirst()).orElseThrow().history();
+        List<EpochStart> history = tables.extents().require(volume.extents().getFirst()).history();
         return !history.isEmpty() && history.getLast().epoch() == volume.lease().epoch();
-    }
-
-    private static ServerId serverOf(TablesView tables, MirrorId mirror) {
-        return tables.locations().get(mirror).orElseThrow().server();
     }
 }

@@ -21,7 +21,7 @@ public final class DeletedVolumeLists {
                         .limit(limit)
                         .map(row ->
                                 new RecoverableVolume(
-                                        tables.volumes().get(row.volume()).orElseThrow(),
+                                        tables.volumes().require(row.volume()),
                                         row.deletedMillis(),
                                         row.expiresMillis()))
                         .toList(),

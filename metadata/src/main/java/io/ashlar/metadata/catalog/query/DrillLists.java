@@ -88,6 +88,6 @@ public final class DrillLists {
     }
 
     private static JobRow job(TablesView tables, DrillRow row) {
-        return tables.jobs().get(row.job()).orElseThrow();
+        return tables.jobs().require(row.job());
     }
 }

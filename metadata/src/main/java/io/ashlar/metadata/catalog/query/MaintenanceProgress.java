@@ -42,7 +42,7 @@ public final class MaintenanceProgress {
                             DeviceMirror.first(device.id()),
                             DeviceMirror.last(device.id()),
                             (key, at) -> {
-                                ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
+                                ExtentRow extent = tables.extents().require(at.extent());
                                 if (extent.retiring().contains(key.mirror())) {
                                     return;
                                 }

@@ -147,7 +147,7 @@ public final class MirrorLists {
         List<InSyncMirror> mirrors = new ArrayList<>();
         for (Map.Entry<DeviceMirror, VolumeExtent> placed : page) {
             MirrorId mirror = placed.getKey().mirror();
-            ExtentRow row = tables.extents().get(placed.getValue().extent()).orElseThrow();
+            ExtentRow row = tables.extents().require(placed.getValue().extent());
             if (!row.history().isEmpty() && row.current().contains(mirror)) {
                 mirrors.add(
                         new InSyncMirror(mirror, row.volume(), row.setVersion(), row.flushed()));

@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.ServerReport;
@@ -38,7 +39,7 @@ public final class ServerSpace {
         List<MirrorReservation> reservations = new ArrayList<>();
         new TreeMap<>(RewriteRule.reservations(tables))
                 .forEach((mirror, reserved) -> {
-                    LocationRow at = tables.locations().get(mirror).orElseThrow();
+                    LocationRow at = tables.locations().require(mirror);
                     if (at.server().equals(server)) {
                         reservations.add(
                                 new MirrorReservation(
@@ -80,26 +81,21 @@ public final class ServerSpace {
                         .flatMap(copy -> tables.locations().get(copy.mirror()).stream())
                         .map(LocationRow::extent);
         Stream<ExtentId> unsettled =
-                tables
-                        .unsettled()
-                        .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
-                        .stream()
-                        .map(Map.Entry::getKey);
+                Views.unsettled(tables, MAX_UNSETTLED).stream().map(Map.Entry::getKey);
         return Stream.concat(refused, unsettled)
                 .distinct()
-                .map(id -> tables.extents().get(id).orElseThrow())
+                .map(id -> tables.extents().require(id))
                 .filter(row -> Availability.writesWait(tables, row, missing))
                 .flatMap(row ->
                         row.mirrors().stream().filter(mirror -> !row.current().contains(mirror)))
-                .filter(mirror ->
-                        tables.locations().get(mirror).orElseThrow().server().equals(server))
+                .filter(mirror -> Views.serverOf(tables, mirror).equals(server))
                 .toList();
     }
 
     /** Returns the servers that must keep space for a rewrite. */
     public static Set<ServerId> reserving(TablesView tables) {
         return RewriteRule.reservations(tables).keySet().stream()
-                .map(mirror -> tables.locations().get(mirror).orElseThrow().server())
+                .map(mirror -> Views.serverOf(tables, mirror))
                 .collect(Collectors.toSet());
     }
 }

@@ -6,13 +6,13 @@ import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.PathStates;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ public final class SubsystemLists {
         List<ServerRow> servers = tables.servers().rows();
         List<PublishedSubsystem> subsystems = new ArrayList<>();
         for (HostSubsystem key : keys) {
-            VolumeRow volume = tables.volumes().get(key.volume()).orElseThrow();
+            VolumeRow volume = tables.volumes().require(key.volume());
             subsystems.add(
                     new PublishedSubsystem(
                             nqn(cluster, volume, key),
@@ -63,11 +63,7 @@ public final class SubsystemLists {
     private static Publications publications(
             TablesView tables, VolumeRow volume, HostSubsystem key) {
         return key.snapshot()
-                .map(id ->
-                        tables.snapshots()
-                                .get(new SnapshotKey(key.volume(), id))
-                                .orElseThrow()
-                                .publications())
+                .map(id -> Views.snapshot(tables, key.volume(), id).orElseThrow().publications())
                 .orElse(volume.publications());
     }
 

@@ -41,7 +41,7 @@ final class SuspectRecovery {
         states.suspectExtents()
                 .map(ExtentRow::volume)
                 .distinct()
-                .map(id -> tables.volumes().get(id).orElseThrow())
+                .map(id -> tables.volumes().require(id))
                 .flatMap(volume -> plan(tables, leader, states, volume).stream())
                 .limit(MAX_VOLUMES)
                 .filter(Recovery::due)
@@ -55,14 +55,14 @@ final class SuspectRecovery {
             TablesView tables, LeaderView leader, MirrorStates states, VolumeRow volume) {
         List<ExtentMembers> extents =
                 volume.extents().stream()
-                        .map(id -> states.members(tables.extents().get(id).orElseThrow()))
+                        .map(id -> states.members(tables.extents().require(id)))
                         .toList();
         if (extents.stream().anyMatch(members -> members.recoverable() != Verdict.YES)) {
             return Optional.empty();
         }
         List<ServerRow> servers =
                 ExtentMembers.servers(extents.getFirst().reachable()).stream()
-                        .map(server -> tables.servers().get(server).orElseThrow())
+                        .map(server -> tables.servers().require(server))
                         .toList();
         boolean due =
                 CoordinatorWork.uncoordinated(tables, volume)

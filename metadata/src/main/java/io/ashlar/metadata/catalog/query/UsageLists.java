@@ -44,8 +44,7 @@ public final class UsageLists {
             if (cursor.isEmpty()) {
                 return START;
             }
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "'%s' is not the cursor of a page: use the one that the previous page gave"
                             .formatted(cursor));
         }
@@ -110,8 +109,7 @@ public final class UsageLists {
 
     private static Answer usage(TablesView tables, LeaderView leader, Query.ShowUsage q) {
         if (q.limit() < 0 || q.limit() > Query.ShowUsage.MAX_VOLUMES) {
-            throw new Refusal(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "a page has 0 to %s volumes, not %s"
                             .formatted(Query.ShowUsage.MAX_VOLUMES, q.limit()));
         }
@@ -139,8 +137,7 @@ public final class UsageLists {
                     }
                 });
         if (totals.isEmpty() && !q.prefix().isEmpty() && !isUsed(tables, q.prefix())) {
-            throw new Refusal(
-                    ErrorCode.NOT_FOUND,
+            throw Refusal.notFound(
                     "no volume's name begins with '%s', and no token has this prefix"
                             .formatted(q.prefix()));
         }
@@ -181,8 +178,7 @@ public final class UsageLists {
                             .distinct()
                             .sorted()
                             .toList();
-            throw new Refusal(
-                    ErrorCode.NOT_FOUND,
+            throw Refusal.notFound(
                     "no device has the class '%s'; %s"
                             .formatted(
                                     wanted,
@@ -238,9 +234,9 @@ public final class UsageLists {
     private static String parent(TablesView tables, VolumeSpace volume) {
         return volume.parent()
                 .map(origin ->
-                        VolumeNames.of(tables, tables.volumes().get(origin.volume()).orElseThrow())
+                        VolumeNames.of(tables, tables.volumes().require(origin.volume()))
                                 + "@"
-                                + tables.snapshots().get(origin.key()).orElseThrow().name())
+                                + tables.snapshots().require(origin.key()).name())
                 .orElse("");
     }
 }

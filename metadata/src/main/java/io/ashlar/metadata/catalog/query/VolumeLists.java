@@ -52,7 +52,7 @@ public final class VolumeLists {
         List<Map.Entry<String, VolumeId>> names = tables.names().page(first, last, nameLimit);
         long labelBytes = 0;
         for (int i = 0; i < names.size(); i++) {
-            VolumeRow volume = tables.volumes().get(names.get(i).getValue()).orElseThrow();
+            VolumeRow volume = tables.volumes().require(names.get(i).getValue());
             Optional<VolumeHealth> found = health.map(h -> h.of(volume).counts());
             if (wanted.has(volume, found) && (q.retained() || volume.live())) {
                 volumes.add(volume);

@@ -51,7 +51,7 @@ public final class Availability {
 
     /** Whether a mirror's device is online, on a server that is alive and not cut off. */
     public boolean has(MirrorId mirror) {
-        return !missing.contains(tables.locations().get(mirror).orElseThrow().device());
+        return !missing.contains(tables.locations().require(mirror).device());
     }
 
     /**
@@ -59,10 +59,7 @@ public final class Availability {
      * of a server, both are in sync for a moment. They fail together, so they are one copy.
      */
     public static int copies(TablesView tables, Stream<MirrorId> mirrors) {
-        return (int)
-                mirrors.map(mirror -> tables.locations().get(mirror).orElseThrow().server())
-                        .distinct()
-                        .count();
+        return (int) mirrors.map(mirror -> Views.serverOf(tables, mirror)).distinct().count();
     }
 
     /** Counts the in-sync copies of an extent that are not on these devices. */
@@ -71,13 +68,12 @@ public final class Availability {
                 tables,
                 extent.current().stream()
                         .filter(mirror ->
-                                !missing.contains(
-                                        tables.locations().get(mirror).orElseThrow().device())));
+                                !missing.contains(tables.locations().require(mirror).device())));
     }
 
     /** Whether writes to an extent wait until another of its mirrors is in sync. */
     public static boolean writesWait(TablesView tables, ExtentRow extent, Set<DeviceId> missing) {
-        VolumePolicy policy = tables.volumes().get(extent.volume()).orElseThrow().policy();
+        VolumePolicy policy = tables.volumes().require(extent.volume()).policy();
         int copies = copies(tables, extent, missing);
         // An unreachable member cannot leave a set that has the minimum size.
         return copies < policy.minCopies()
@@ -94,7 +90,7 @@ public final class Availability {
      * the applier can use it.
      */
     public static boolean isOnline(TablesView tables, MirrorId mirror) {
-        LocationRow at = tables.locations().get(mirror).orElseThrow();
+        LocationRow at = tables.locations().require(mirror);
         boolean alive =
                 tables.servers()
                         .get(at.server())

@@ -4,8 +4,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +28,7 @@ public final class CopyBudgetRule {
         if (budget == 0) {
             return 0;
         }
-        List<ServerId> alive =
-                tables.servers().rows().stream()
-                        .filter(row -> row.state() == ServerState.ALIVE)
-                        .map(ServerRow::id)
-                        .toList();
+        List<ServerId> alive = Views.liveServers(tables);
         long copying = alive.stream().filter(id -> mayBeCopying(reports, id)).count();
         long even = budget / Math.max(1, alive.size());
         if (copying == 0) {

@@ -39,7 +39,7 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
                     .scan(
                             SnapshotHeir.first(row.key()),
                             SnapshotHeir.last(row.key()),
-                            (_, id) -> clones.add(tables.volumes().get(id).orElseThrow()));
+                            (_, id) -> clones.add(tables.volumes().require(id)));
             if (row.heirs() > clones.size() - before) {
                 // The other references are from snapshots of clones, to which no index leads.
                 if (byParent.isEmpty()) {
@@ -61,8 +61,7 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
     /** Returns the command that deletes a snapshot. */
     public static String deletion(TablesView tables, SnapshotRow row) {
         if (DeletionRule.hidesSnapshots(tables, row.volume())) {
-            return DeletionRule.purgeCommand(
-                    tables, tables.volumes().get(row.volume()).orElseThrow());
+            return DeletionRule.purgeCommand(tables, tables.volumes().require(row.volume()));
         }
         return "ashlar snapshot delete %s@%s"
                 .formatted(Views.name(tables, row.volume()), row.name());

@@ -36,7 +36,7 @@ public final class DrillRule {
     /** Returns the drills in progress. */
     public static List<DrillRow> running(TablesView tables) {
         return tables.table(Schema.RUNNING_DRILLS).rows().stream()
-                .map(job -> tables.table(Schema.DRILLS).get(job).orElseThrow())
+                .map(job -> tables.table(Schema.DRILLS).require(job))
                 .toList();
     }
 
@@ -86,13 +86,12 @@ public final class DrillRule {
      */
     public static Map<MirrorId, Long> reservations(TablesView tables, DrillVolume volume) {
         Map<MirrorId, Long> reserved = new TreeMap<>();
-        List<ExtentId> extents = tables.volumes().get(volume.id()).orElseThrow().extents();
+        List<ExtentId> extents = tables.volumes().require(volume.id()).extents();
         for (int i = 0; i < Math.min(extents.size(), volume.reserved().size()); i++) {
             long bytes = volume.reserved().get(i);
             if (bytes > 0) {
                 tables.extents()
-                        .get(extents.get(i))
-                        .orElseThrow()
+                        .require(extents.get(i))
                         .mirrors()
                         .forEach(mirror -> reserved.put(mirror, bytes));
             }

@@ -46,9 +46,9 @@ public final class Eligibility {
         List<MirrorId> compliant = new ArrayList<>();
         Set<String> zones = new HashSet<>();
         for (MirrorId mirror : mirrors) {
-            LocationRow at = tables.locations().get(mirror).orElseThrow();
-            String zone = tables.servers().get(at.server()).orElseThrow().zone();
-            if (allows(policy, tables.devices().get(at.device()).orElseThrow(), zone, zones)) {
+            LocationRow at = tables.locations().require(mirror);
+            String zone = tables.servers().require(at.server()).zone();
+            if (allows(policy, tables.devices().require(at.device()), zone, zones)) {
                 compliant.add(mirror);
                 zones.add(zone);
             }

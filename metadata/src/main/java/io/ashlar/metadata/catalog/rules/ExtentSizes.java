@@ -61,8 +61,7 @@ public final class ExtentSizes {
             return Optional.ofNullable(fullest);
         }
         for (MirrorId mirror : extent.inSync()) {
-            if (allListed
-                    || listed.contains(tables.locations().get(mirror).orElseThrow().device())) {
+            if (allListed || listed.contains(tables.locations().require(mirror).device())) {
                 return Optional.of(MirrorSpace.empty(mirror));
             }
         }

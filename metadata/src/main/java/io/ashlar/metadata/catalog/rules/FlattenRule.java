@@ -37,10 +37,10 @@ public final class FlattenRule {
         if (volume.flattening() || origin.remote()) {
             return true;
         }
-        if (!tables.snapshots().get(origin.key()).orElseThrow().deleted()) {
+        if (!tables.snapshots().require(origin.key()).deleted()) {
             return false;
         }
-        VolumeRow parent = tables.volumes().get(origin.volume()).orElseThrow();
+        VolumeRow parent = tables.volumes().require(origin.volume());
         // A parent that is no longer listed must not lower the clone's redundancy.
         return fewestMirrors(tables, origin) < volume.policy().mirrors()
                 || toRelease(parent, Views.snapshots(tables, parent.id())).contains(origin.key());
@@ -48,10 +48,9 @@ public final class FlattenRule {
 
     /** Returns the lowest mirror count of a snapshot and its ancestors. */
     private static int fewestMirrors(TablesView tables, Origin origin) {
-        int own = tables.volumes().get(origin.volume()).orElseThrow().policy().mirrors();
+        int own = tables.volumes().require(origin.volume()).policy().mirrors();
         return tables.snapshots()
-                .get(origin.key())
-                .orElseThrow()
+                .require(origin.key())
                 .origin()
                 .map(ancestor -> Math.min(own, fewestMirrors(tables, ancestor)))
                 .orElse(own);

@@ -72,9 +72,7 @@ public final class KeyHolders {
     public static void checkAnyServerHas(
             TablesView tables, Map<ServerId, ServerReport> reports, WrappedKey key) {
         boolean some =
-                tables.servers().rows().stream()
-                        .filter(row -> row.state() == ServerState.ALIVE)
-                        .map(ServerRow::id)
+                Views.liveServers(tables).stream()
                         .anyMatch(id -> reports.getOrDefault(id, ServerReport.NONE).opens(key));
         if (!some) {
             throw new Refusal(

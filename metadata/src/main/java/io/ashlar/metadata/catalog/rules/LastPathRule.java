@@ -230,7 +230,7 @@ public final class LastPathRule {
     }
 
     private String cause(PathCondition path) {
-        ServerRow row = tables.servers().get(path.server()).orElseThrow();
+        ServerRow row = tables.servers().require(path.server());
         if (row.inMaintenance()) {
             return "is in maintenance mode";
         }

@@ -40,7 +40,7 @@ public final class LeaseRule {
             return basis == LeaseBasis.FREE;
         }
         Holder holder = lease.holder().get();
-        ServerRow server = tables.servers().get(holder.server()).orElseThrow();
+        ServerRow server = tables.servers().require(holder.server());
         return switch (basis) {
             case FREE -> false;
             case EXPIRED -> server.state() == ServerState.EXPIRED;
@@ -66,14 +66,14 @@ public final class LeaseRule {
                         ServerVolume.last(server),
                         (key, _) -> held.add(key.volume()));
         return held.stream()
-                .map(id -> tables.volumes().get(id).orElseThrow())
+                .map(id -> tables.volumes().require(id))
                 .filter(volume -> current(tables, volume.lease().holder().orElseThrow()));
     }
 
     /** Describes a volume's lease holder and its NBD address, for error messages. */
     public static String describeHolder(TablesView tables, VolumeRow volume) {
         Holder holder = volume.lease().holder().orElseThrow();
-        ServerRow server = tables.servers().get(holder.server()).orElseThrow();
+        ServerRow server = tables.servers().require(holder.server());
         return "volume '%s' is held by server '%s' (NBD at %s) in epoch %s"
                 .formatted(volume.name(), server.id(), server.nbdAddress(), volume.lease().epoch());
     }

@@ -65,11 +65,11 @@ public final class MaintenanceRule {
      */
     public static boolean lacksOnlyMirrorsInMaintenance(TablesView tables, VolumeRow volume) {
         for (ExtentId id : volume.extents()) {
-            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            ExtentRow extent = tables.extents().require(id);
             Set<ServerId> counted = new HashSet<>();
             for (MirrorId mirror : extent.mirrors()) {
-                ServerId at = tables.locations().get(mirror).orElseThrow().server();
-                if (tables.servers().get(at).orElseThrow().inMaintenance()
+                ServerId at = Views.serverOf(tables, mirror);
+                if (tables.servers().require(at).inMaintenance()
                         || (extent.current().contains(mirror)
                                 && Availability.isOnline(tables, mirror))) {
                     counted.add(at);
@@ -124,8 +124,8 @@ public final class MaintenanceRule {
                 continue;
             }
             for (VolumeExtent at : extentsOn(device.id())) {
-                VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
-                ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
+                VolumeRow volume = tables.volumes().require(at.volume());
+                ExtentRow extent = tables.extents().require(at.extent());
                 int copies = remainingCopies(volume, extent);
                 if (copies < required(volume.policy(), check)) {
                     risks.computeIfAbsent(
@@ -231,6 +231,6 @@ public final class MaintenanceRule {
     }
 
     private ServerId serverOf(MirrorId mirror) {
-        return tables.locations().get(mirror).orElseThrow().server();
+        return Views.serverOf(tables, mirror);
     }
 }

@@ -67,7 +67,7 @@ public final class MirrorStates {
 
     /** Whether a mirror is reachable, and not known to be suspect. */
     public boolean isCopy(MirrorId mirror) {
-        State state = of(tables.locations().get(mirror).orElseThrow());
+        State state = of(tables.locations().require(mirror));
         return state == State.TRUSTED || state == State.UNREPORTED;
     }
 
@@ -92,11 +92,10 @@ public final class MirrorStates {
                 .filter(at -> !missing.contains(at.device()))
                 .map(LocationRow::extent)
                 .distinct()
-                .map(id -> tables.extents().get(id).orElseThrow());
+                .map(id -> tables.extents().require(id));
     }
 
     public ExtentMembers members(ExtentRow extent) {
-        return ExtentMembers.of(
-                extent, mirror -> tables.locations().get(mirror).orElseThrow(), this::of);
+        return ExtentMembers.of(extent, mirror -> tables.locations().require(mirror), this::of);
     }
 }

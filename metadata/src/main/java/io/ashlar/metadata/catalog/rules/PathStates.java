@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -100,8 +99,8 @@ public final class PathStates {
         return NvmePaths.of(
                 volume.id(),
                 volume.extents().stream()
-                        .flatMap(id -> tables.extents().get(id).orElseThrow().mirrors().stream())
-                        .map(mirror -> tables.locations().get(mirror).orElseThrow().server()),
+                        .flatMap(id -> tables.extents().require(id).mirrors().stream())
+                        .map(mirror -> Views.serverOf(tables, mirror)),
                 servers);
     }
 
@@ -149,7 +148,7 @@ public final class PathStates {
 
     /** Returns the paths as reported: each absent one of a live server is unused. */
     private List<PathCondition> observed(HostSubsystem key) {
-        VolumeRow volume = tables.volumes().get(key.volume()).orElseThrow();
+        VolumeRow volume = tables.volumes().require(key.volume());
         List<PathCondition> paths = new ArrayList<>();
         Map<NvmePort, ServerRow> others = new LinkedHashMap<>();
         listeners.values().forEach(row -> others.put(row.nvme().orElseThrow(), row));
@@ -256,7 +255,7 @@ public final class PathStates {
     private String name(HostSubsystem key) {
         String volume = Views.name(tables, key.volume());
         return key.snapshot()
-                .flatMap(id -> tables.snapshots().get(new SnapshotKey(key.volume(), id)))
+                .flatMap(id -> Views.snapshot(tables, key.volume(), id))
                 .map(row -> new SnapshotName(volume, row.name()).toString())
                 .orElse(volume);
     }

@@ -6,7 +6,6 @@ import static java.util.stream.Collectors.toCollection;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -271,9 +270,9 @@ public final class Placement {
         Set<ServerId> servers = new HashSet<>();
         Set<String> zones = new HashSet<>();
         for (MirrorId mirror : others) {
-            ServerId server = tables.locations().get(mirror).orElseThrow().server();
+            ServerId server = Views.serverOf(tables, mirror);
             servers.add(server);
-            zones.add(tables.servers().get(server).orElseThrow().zone());
+            zones.add(tables.servers().require(server).zone());
         }
         return placeCopy(
                 policy, new Request(servers, zones, policy.strictZones(), bytes, true, hasSpace));
@@ -283,19 +282,17 @@ public final class Placement {
     private void countCopies() {
         Map<VolumeId, VolumeRow> volumes = new HashMap<>();
         List<Map.Entry<DeviceId, Long>> pending = new ArrayList<>();
-        for (var entry :
-                tables.unsettled()
-                        .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_PENDING_EXTENTS)) {
-            ExtentRow row = tables.extents().get(entry.getKey()).orElseThrow();
+        for (var entry : Views.unsettled(tables, MAX_PENDING_EXTENTS)) {
+            ExtentRow row = tables.extents().require(entry.getKey());
             for (MirrorId mirror : row.mirrors()) {
                 if (row.inSync().contains(mirror) || row.retiring().contains(mirror)) {
                     continue;
                 }
-                DeviceId target = tables.locations().get(mirror).orElseThrow().device();
+                DeviceId target = tables.locations().require(mirror).device();
                 if (candidates.containsKey(target)) {
                     VolumeRow volume =
                             volumes.computeIfAbsent(
-                                    row.volume(), id -> tables.volumes().get(id).orElseThrow());
+                                    row.volume(), id -> tables.volumes().require(id));
                     pending.add(Map.entry(target, volume.extentSize(row.index())));
                 }
             }

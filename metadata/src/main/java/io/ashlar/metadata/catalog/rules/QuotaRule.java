@@ -21,9 +21,7 @@ public final class QuotaRule {
 
     /** Returns what the volumes under a token's prefix use. */
     public static Quota usage(TablesView tables, TokenRow token) {
-        return token.metered()
-                ? tables.prefixUsage().get(token.prefix()).orElseThrow()
-                : Quota.NONE;
+        return token.metered() ? tables.prefixUsage().require(token.prefix()) : Quota.NONE;
     }
 
     /** Adds to the usage of every counted prefix of a name. It reads one row for each character. */
@@ -48,11 +46,7 @@ public final class QuotaRule {
         Quota used = Quota.NONE;
         for (Map.Entry<String, VolumeId> name :
                 tables.names().page(prefix, prefix + Character.MAX_VALUE, Integer.MAX_VALUE)) {
-            used =
-                    used.plus(
-                            new Quota(
-                                    tables.volumes().get(name.getValue()).orElseThrow().sizeBytes(),
-                                    1));
+            used = used.plus(new Quota(tables.volumes().require(name.getValue()).sizeBytes(), 1));
         }
         return used;
     }

@@ -46,7 +46,7 @@ final class ReadAhead {
                     .forEach(entry -> extents.put(entry.getKey(), entry.getValue()));
         }
         ExtentRow row = extents.get(id);
-        return row != null ? row : tables.extents().get(id).orElseThrow();
+        return row != null ? row : tables.extents().require(id);
     }
 
     /** Returns all snapshots of a volume, oldest first. */

@@ -50,11 +50,10 @@ public final class RecoveryRule {
         List<LocationRow> found = new ArrayList<>();
         tables.unsettled()
                 .scan((id, _) -> {
-                    ExtentRow extent = tables.extents().get(id).orElseThrow();
+                    ExtentRow extent = tables.extents().require(id);
                     if (!extent.history().isEmpty()
                             && extent.current().stream().noneMatch(availability::has)) {
-                        extent.mirrors()
-                                .forEach(m -> found.add(tables.locations().get(m).orElseThrow()));
+                        extent.mirrors().forEach(m -> found.add(tables.locations().require(m)));
                     }
                 });
         return found;
@@ -85,7 +84,7 @@ public final class RecoveryRule {
      * earlier version does not report its checks, and is trusted.
      */
     private static boolean isChecked(TablesView tables, LeaderView leader, MirrorId mirror) {
-        LocationRow at = tables.locations().get(mirror).orElseThrow();
+        LocationRow at = tables.locations().require(mirror);
         return Availability.isOnline(tables, mirror)
                 && report(leader, at.server())
                         .filter(report ->

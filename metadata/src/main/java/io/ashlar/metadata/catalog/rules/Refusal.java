@@ -29,4 +29,28 @@ public final class Refusal extends RuntimeException {
     public Refusal(Answer.Rejected answer) {
         this(answer.code(), answer.message());
     }
+
+    public static Refusal invalid(String reason) {
+        return new Refusal(ErrorCode.INVALID, reason);
+    }
+
+    public static Refusal conflict(String reason) {
+        return new Refusal(ErrorCode.CONFLICT, reason);
+    }
+
+    public static Refusal notFound(String reason) {
+        return new Refusal(ErrorCode.NOT_FOUND, reason);
+    }
+
+    public static Refusal inUse(String reason) {
+        return new Refusal(ErrorCode.IN_USE, reason);
+    }
+
+    public static Refusal unavailable(String reason) {
+        return new Refusal(ErrorCode.UNAVAILABLE, reason);
+    }
+
+    public static Refusal alreadyExists(String reason) {
+        return new Refusal(ErrorCode.ALREADY_EXISTS, reason);
+    }
 }

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.GroupHealth;
@@ -49,7 +48,7 @@ public final class ReplicationRule {
     public static List<ExtentRow> extents(TablesView tables, ReplicationRow row) {
         return volumes(tables, row).stream()
                 .flatMap(volume -> volume.extents().stream())
-                .map(id -> tables.extents().get(id).orElseThrow())
+                .map(id -> tables.extents().require(id))
                 .toList();
     }
 
@@ -74,8 +73,7 @@ public final class ReplicationRule {
                                                 .flatMap(snapshot -> snapshot.cuts().stream())
                                                 .noneMatch(cut ->
                                                         tables.extents()
-                                                                .get(cut.extent())
-                                                                .orElseThrow()
+                                                                .require(cut.extent())
                                                                 .mayHaveLost(cut)))
                                 .toList());
         return next.reverts() && !next.newest().equals(state.newest())
@@ -100,9 +98,7 @@ public final class ReplicationRule {
     public static List<SnapshotRow> snapshots(
             TablesView tables, ReplicationRow row, ReplicationPoint point) {
         return IntStream.range(0, row.volumes().size())
-                .mapToObj(i ->
-                        tables.snapshots()
-                                .get(new SnapshotKey(row.volumes().get(i), point.snapshot(i))))
+                .mapToObj(i -> Views.snapshot(tables, row.volumes().get(i), point.snapshot(i)))
                 .flatMap(Optional::stream)
                 .filter(snapshot -> !snapshot.deleted())
                 .toList();
@@ -126,8 +122,7 @@ public final class ReplicationRule {
                         .allMatch(snapshot ->
                                 snapshot.cuts().getFirst().epoch()
                                         > tables.table(Schema.REPLICATED)
-                                                .get(snapshot.volume())
-                                                .orElseThrow()
+                                                .require(snapshot.volume())
                                                 .fencedIn());
         return fenced || point.kind() == ReplicationPoint.Kind.OFFERED
                 ? ReplicationView.Stage.READY
@@ -300,7 +295,7 @@ public final class ReplicationRule {
     }
 
     private static ReplicationView.Member member(TablesView tables, VolumeRow volume) {
-        ReplicatedVolume entry = tables.table(Schema.REPLICATED).get(volume.id()).orElseThrow();
+        ReplicatedVolume entry = tables.table(Schema.REPLICATED).require(volume.id());
         boolean idle = volume.lease().equals(new Lease(entry.idleEpoch(), Optional.empty()));
         return new ReplicationView.Member(
                 volume.name(),

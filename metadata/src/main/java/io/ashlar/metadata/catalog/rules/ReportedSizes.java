@@ -54,9 +54,7 @@ final class ReportedSizes {
                         .or(() -> space.map(known -> known.bytes() - saved))
                         .orElseGet(() -> estimate(row));
         // After compression was turned off, a new copy stays plain.
-        return saved == 0
-                        || CompressionRule.compresses(
-                                tables.volumes().get(row.volume()).orElseThrow())
+        return saved == 0 || CompressionRule.compresses(tables.volumes().require(row.volume()))
                 ? stored
                 : Math.max(stored, space.orElseThrow().bytes());
     }
@@ -64,16 +62,14 @@ final class ReportedSizes {
     private long estimate(ExtentRow row) {
         long mean =
                 row.inSync().stream()
-                        .map(mirror -> tables.locations().get(mirror).orElseThrow().server())
+                        .map(mirror -> Views.serverOf(tables, mirror))
                         .filter(reports::containsKey)
                         .mapToLong(id -> meanUnlisted.computeIfAbsent(id, this::meanUnlistedOn))
                         .min()
                         .orElse(0);
         return mean == 0
                 ? 0
-                : Math.min(
-                        mean,
-                        tables.volumes().get(row.volume()).orElseThrow().extentSize(row.index()));
+                : Math.min(mean, tables.volumes().require(row.volume()).extentSize(row.index()));
     }
 
     private long meanUnlistedOn(ServerId server) {

@@ -5,7 +5,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -73,8 +72,7 @@ public final class RequestResults {
     private static Optional<Answer> snapshots(TablesView tables, List<Long> ids) {
         List<SnapshotRow> rows = new ArrayList<>();
         for (int i = 0; i < ids.size(); i += 2) {
-            tables.snapshots()
-                    .get(new SnapshotKey(new VolumeId(ids.get(i)), new SnapshotId(ids.get(i + 1))))
+            Views.snapshot(tables, new VolumeId(ids.get(i)), new SnapshotId(ids.get(i + 1)))
                     .filter(row ->
                             !row.deleted() && !DeletionRule.hidesSnapshots(tables, row.volume()))
                     .ifPresent(rows::add);

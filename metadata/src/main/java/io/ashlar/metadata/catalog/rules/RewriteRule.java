@@ -64,13 +64,12 @@ public final class RewriteRule {
     public static Map<MirrorId, Reservation> reservations(TablesView tables) {
         Map<MirrorId, Reservation> reservations = new HashMap<>();
         for (RewriteRow row : tables.rewrites().rows()) {
-            List<ExtentId> extents = tables.volumes().get(row.volume()).orElseThrow().extents();
+            List<ExtentId> extents = tables.volumes().require(row.volume()).extents();
             for (int index = 0; index < extents.size(); index++) {
                 Reservation reservation = row.progress().reservation(index);
                 if (reservation.totalBytes() > 0) {
                     tables.extents()
-                            .get(extents.get(index))
-                            .orElseThrow()
+                            .require(extents.get(index))
                             .mirrors()
                             .forEach(mirror -> reservations.put(mirror, reservation));
                 }
@@ -79,8 +78,7 @@ public final class RewriteRule {
         tables.table(Schema.REPLICA_SPACE)
                 .scan((extent, row) ->
                         tables.extents()
-                                .get(extent)
-                                .orElseThrow()
+                                .require(extent)
                                 .mirrors()
                                 .forEach(mirror ->
                                         reservations.put(
@@ -106,7 +104,7 @@ public final class RewriteRule {
     public static Optional<String> busy(TablesView tables, VolumeId volume) {
         return tables.rewrites()
                 .get(volume)
-                .flatMap(_ -> RewriteRow.refusal(tables.volumes().get(volume).orElseThrow()));
+                .flatMap(_ -> RewriteRow.refusal(tables.volumes().require(volume)));
     }
 
     /** Whether a rewrite's source, if that is a snapshot, is taken and not deleted. */

@@ -5,7 +5,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotGroup.Stage;
-import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -37,7 +36,7 @@ public final class SnapshotGroups {
         List<SnapshotRow> rows = new ArrayList<>();
         tables.planned()
                 .get(group)
-                .flatMap(volume -> tables.snapshots().get(new SnapshotKey(volume, group)))
+                .flatMap(volume -> Views.snapshot(tables, volume, group))
                 .flatMap(SnapshotRow::group)
                 .ifPresent(of ->
                         tables.planned()
@@ -49,7 +48,7 @@ public final class SnapshotGroups {
     }
 
     private static SnapshotRow row(TablesView tables, VolumeId volume, SnapshotId id) {
-        return tables.snapshots().get(new SnapshotKey(volume, id)).orElseThrow();
+        return Views.snapshot(tables, volume, id).orElseThrow();
     }
 
     /**

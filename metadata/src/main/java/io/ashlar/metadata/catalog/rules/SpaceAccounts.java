@@ -81,11 +81,11 @@ public final class SpaceAccounts {
         return loaded.computeIfAbsent(
                 id,
                 _ -> {
-                    VolumeRow row = tables.volumes().get(id).orElseThrow();
+                    VolumeRow row = tables.volumes().require(id);
                     return space(
                             row,
                             Views.snapshots(tables, id),
-                            index -> tables.extents().get(row.extents().get(index)).orElseThrow());
+                            index -> tables.extents().require(row.extents().get(index)));
                 });
     }
 

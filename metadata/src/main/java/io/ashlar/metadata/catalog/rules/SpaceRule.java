@@ -75,9 +75,8 @@ public final class SpaceRule {
             reserveRewrites(asking);
             DrillRule.running(tables)
                     .forEach(drill -> drill.volume().ifPresent(this::reserveDrill));
-            tables.unsettled()
-                    .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
-                    .forEach(at -> reserveCopies(tables.extents().get(at.getKey()).orElseThrow()));
+            Views.unsettled(tables, MAX_UNSETTLED)
+                    .forEach(at -> reserveCopies(tables.extents().require(at.getKey())));
         }
         leader.reports().values().stream()
                 .flatMap(report -> report.load().demand().flattens().stream())
@@ -137,8 +136,7 @@ public final class SpaceRule {
         Map<DeviceId, Long> needs = new LinkedHashMap<>();
         for (ExtentReservation each : wanted) {
             tables.extents()
-                    .get(each.extent())
-                    .orElseThrow()
+                    .require(each.extent())
                     .mirrors()
                     .forEach(mirror ->
                             needs.merge(deviceOf(mirror), each.remainingBytes(), Long::sum));
@@ -156,7 +154,7 @@ public final class SpaceRule {
     private void reserveRewrites(Set<ExtentId> except) {
         RewriteRule.reservations(tables)
                 .forEach((mirror, reservation) -> {
-                    LocationRow at = tables.locations().get(mirror).orElseThrow();
+                    LocationRow at = tables.locations().require(mirror);
                     if (!except.contains(at.extent())) {
                         reserve(Work.REWRITE, at.device(), reservation.remainingBytes());
                     }
@@ -233,7 +231,7 @@ public final class SpaceRule {
         Map<DeviceId, Long> needs = new LinkedHashMap<>();
         for (int i = 0; i < Math.min(bytesByExtent.size(), volume.extents().size()); i++) {
             if (bytesByExtent.get(i) > 0) {
-                ExtentRow row = tables.extents().get(volume.extents().get(i)).orElseThrow();
+                ExtentRow row = tables.extents().require(volume.extents().get(i));
                 for (MirrorId mirror : row.mirrors()) {
                     needs.merge(deviceOf(mirror), bytesByExtent.get(i), Long::sum);
                 }
@@ -243,7 +241,7 @@ public final class SpaceRule {
     }
 
     private DeviceId deviceOf(MirrorId mirror) {
-        return tables.locations().get(mirror).orElseThrow().device();
+        return tables.locations().require(mirror).device();
     }
 
     private DeviceSpace space(DeviceId device) {
@@ -305,7 +303,7 @@ public final class SpaceRule {
 
     /** Describes a need that a device cannot meet. */
     public String describe(DeviceId device, long bytes) {
-        DeviceRow row = tables.devices().get(device).orElseThrow();
+        DeviceRow row = tables.devices().require(device);
         long others = reserved(device, ALL);
         return "it needs %s on device %s of server '%s', which has %s available (%s free, less %s kept for clients%s)"
                 .formatted(

@@ -292,11 +292,7 @@ public final class StorageQuotaRule {
             case Event.VolumeGrown e when tables.volumes().get(e.volume()).isPresent() ->
                     rule.withMore(
                             (e.sizeBytes() - e.expectedBytes())
-                                    * tables.volumes()
-                                            .get(e.volume())
-                                            .orElseThrow()
-                                            .policy()
-                                            .mirrors(),
+                                    * tables.volumes().require(e.volume()).policy().mirrors(),
                             0);
             case Event.VolumeConfigured e
                     when e.next().mirrors() > e.expected().mirrors()

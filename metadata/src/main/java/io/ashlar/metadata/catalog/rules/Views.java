@@ -1,16 +1,17 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Read-only lookups that combine rows of several tables. */
 public final class Views {
@@ -35,7 +37,7 @@ public final class Views {
 
     /** Returns the view of a volume that was just created, without a scan for its snapshots. */
     public static VolumeView ofNew(TablesView tables, VolumeId id) {
-        return of(tables, tables.volumes().get(id).orElseThrow(), List.of());
+        return of(tables, tables.volumes().require(id), List.of());
     }
 
     private static VolumeView of(TablesView tables, VolumeRow volume, List<SnapshotRow> snapshots) {
@@ -43,17 +45,17 @@ public final class Views {
         Map<MirrorId, LocationRow> locations = new HashMap<>();
         Map<ServerId, ServerRow> servers = new HashMap<>();
         for (ExtentId id : volume.extents()) {
-            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            ExtentRow extent = tables.extents().require(id);
             extents.add(extent);
             for (MirrorId mirror : extent.mirrors()) {
-                LocationRow location = tables.locations().get(mirror).orElseThrow();
+                LocationRow location = tables.locations().require(mirror);
                 locations.put(mirror, location);
-                servers.computeIfAbsent(location.server(), s -> server(tables, s));
+                servers.computeIfAbsent(location.server(), tables.servers()::require);
             }
         }
         volume.lease()
                 .holder()
-                .ifPresent(h -> servers.computeIfAbsent(h.server(), s -> server(tables, s)));
+                .ifPresent(h -> servers.computeIfAbsent(h.server(), tables.servers()::require));
         return new VolumeView(
                 volume,
                 extents,
@@ -81,11 +83,10 @@ public final class Views {
     public static VolumeRow named(TablesView tables, String name) {
         VolumeRow row = namedOrRetained(tables, name);
         if (row.recoverable()) {
-            throw new Refusal(ErrorCode.NOT_FOUND, DeletionRule.wasDeleted(tables, row));
+            throw Refusal.notFound(DeletionRule.wasDeleted(tables, row));
         }
         if (row.deleted()) {
-            throw new Refusal(
-                    ErrorCode.NOT_FOUND,
+            throw Refusal.notFound(
                     "volume '%s' was deleted, and only its snapshots are kept".formatted(name));
         }
         return row;
@@ -99,7 +100,7 @@ public final class Views {
         return tables.names()
                 .get(name)
                 .flatMap(tables.volumes()::get)
-                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no volume '" + name + "'"));
+                .orElseThrow(() -> Refusal.notFound("no volume '" + name + "'"));
     }
 
     /** Whether a volume has its name. A deleted volume keeps it while it has named snapshots. */
@@ -116,9 +117,7 @@ public final class Views {
 
     /** Returns the device that holds a mirror, which must exist. */
     public static DeviceRow device(TablesView tables, MirrorId mirror) {
-        return tables.devices()
-                .get(tables.locations().get(mirror).orElseThrow().device())
-                .orElseThrow();
+        return tables.devices().require(tables.locations().require(mirror).device());
     }
 
     /** Returns all snapshots of a volume, oldest first. */
@@ -146,8 +145,36 @@ public final class Views {
                 .toList();
     }
 
-    private static ServerRow server(TablesView tables, ServerId id) {
-        return tables.servers().get(id).orElseThrow();
+    public static Optional<SnapshotRow> snapshot(
+            TablesView tables, VolumeId volume, SnapshotId id) {
+        return tables.snapshots().get(new SnapshotKey(volume, id));
+    }
+
+    /** Returns the first rows of {@link TablesView#unsettled()}. */
+    public static List<Map.Entry<ExtentId, VolumeId>> unsettled(TablesView tables, int maximum) {
+        return tables.unsettled().page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), maximum);
+    }
+
+    /** Returns the server that holds a mirror, which must exist. */
+    public static ServerId serverOf(TablesView tables, MirrorId mirror) {
+        return tables.locations().require(mirror).server();
+    }
+
+    public static List<ServerId> liveServers(TablesView tables) {
+        return tables.servers().rows().stream()
+                .filter(row -> row.state() == ServerState.ALIVE)
+                .map(ServerRow::id)
+                .toList();
+    }
+
+    public static Stream<DeviceRow> devicesOf(TablesView tables, ServerId server) {
+        return tables.devices().rows().stream().filter(row -> row.server().equals(server));
+    }
+
+    /** Returns a device, if it exists and belongs to this server. */
+    public static Optional<DeviceRow> deviceOnServer(
+            TablesView tables, DeviceId device, ServerId server) {
+        return tables.devices().get(device).filter(row -> row.server().equals(server));
     }
 
     public static boolean holdsMirrors(TablesView tables, DeviceId device) {

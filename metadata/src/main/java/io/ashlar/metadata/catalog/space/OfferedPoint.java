@@ -75,7 +75,7 @@ record OfferedPoint(
     static Map<DeviceId, Set<ExtentId>> extentsByDevice(TablesView tables, ReplicationRow group) {
         return ReplicationRule.extents(tables, group).stream()
                 .flatMap(extent -> extent.inSync().stream())
-                .map(mirror -> tables.locations().get(mirror).orElseThrow())
+                .map(mirror -> tables.locations().require(mirror))
                 .collect(
                         Collectors.groupingBy(
                                 LocationRow::device,

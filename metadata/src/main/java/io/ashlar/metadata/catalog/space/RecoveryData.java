@@ -64,8 +64,7 @@ final class RecoveryData {
                         (key, at) -> {
                             // An out-of-sync mirror may lack the data that the size reports show.
                             if (tables.extents()
-                                    .get(at.extent())
-                                    .orElseThrow()
+                                    .require(at.extent())
                                     .inSync()
                                     .contains(key.mirror())) {
                                 volumes.add(at.volume());
@@ -137,7 +136,7 @@ final class RecoveryData {
             return Stream.of(
                     new Expendable.Volume(
                             deleted.get(),
-                            tables.volumes().get(volume).orElseThrow().origin(),
+                            tables.volumes().require(volume).origin(),
                             deleted.get().keepSnapshots() ? List.of() : snapshots));
         }
         return Stream.concat(

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.space;
 
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
@@ -173,7 +172,7 @@ public final class SpaceOrder {
         RewriteRule.reservations(tables)
                 .forEach((mirror, reserved) ->
                         spare.computeIfPresent(
-                                tables.locations().get(mirror).orElseThrow().device(),
+                                tables.locations().require(mirror).device(),
                                 (_, bytes) -> bytes - reserved.remainingBytes()));
         // A copy stops up to one page above the headroom.
         refusedCopies().stream()
@@ -229,11 +228,8 @@ public final class SpaceOrder {
         leader.reports().values().stream()
                 .flatMap(report -> report.load().stalled().stream())
                 .forEach(copy -> copy.target().ifPresent(stuck::add));
-        return tables
-                .unsettled()
-                .page(new ExtentId(1), new ExtentId(Long.MAX_VALUE), MAX_UNSETTLED)
-                .stream()
-                .map(entry -> tables.extents().get(entry.getKey()).orElseThrow())
+        return Views.unsettled(tables, MAX_UNSETTLED).stream()
+                .map(entry -> tables.extents().require(entry.getKey()))
                 .filter(row ->
                         !row.retiring().isEmpty()
                                 && row.mirrors().stream()
@@ -243,12 +239,11 @@ public final class SpaceOrder {
                                                                 && !stuck.contains(mirror))
                                                 .count()
                                         >= tables.volumes()
-                                                .get(row.volume())
-                                                .orElseThrow()
+                                                .require(row.volume())
                                                 .policy()
                                                 .mirrors())
                 .flatMap(row -> row.retiring().stream())
-                .map(mirror -> tables.locations().get(mirror).orElseThrow().device())
+                .map(mirror -> tables.locations().require(mirror).device())
                 .collect(Collectors.toSet());
     }
 
@@ -307,9 +302,9 @@ public final class SpaceOrder {
         return data.stream()
                 .flatMap(each -> each.volumes().stream())
                 .distinct()
-                .flatMap(id -> tables.volumes().get(id).orElseThrow().extents().stream())
-                .flatMap(id -> tables.extents().get(id).orElseThrow().mirrors().stream())
-                .map(mirror -> tables.locations().get(mirror).orElseThrow().device())
+                .flatMap(id -> tables.volumes().require(id).extents().stream())
+                .flatMap(id -> tables.extents().require(id).mirrors().stream())
+                .map(mirror -> tables.locations().require(mirror).device())
                 .collect(Collectors.toSet());
     }
 }

@@ -48,7 +48,7 @@ public final class SpaceUsers {
 
     /** Describes a device that is short of space. */
     public String shortage(DeviceRoom device) {
-        DeviceRow row = tables.devices().get(device.id()).orElseThrow();
+        DeviceRow row = tables.devices().require(device.id());
         return "device %s of server '%s' has %s free%s"
                 .formatted(
                         row.path(), row.server(), new ByteSize(device.freeBytes()), users(device));
@@ -56,7 +56,7 @@ public final class SpaceUsers {
 
     /** Names a device and its users in a cluster event. */
     String forEvent(DeviceRoom device) {
-        DeviceRow row = tables.devices().get(device.id()).orElseThrow();
+        DeviceRow row = tables.devices().require(device.id());
         return row.path() + " of " + row.server() + users(device);
     }
 
@@ -70,9 +70,7 @@ public final class SpaceUsers {
                                 .map(user ->
                                         VolumeNames.of(
                                                         tables,
-                                                        tables.volumes()
-                                                                .get(user.getKey())
-                                                                .orElseThrow())
+                                                        tables.volumes().require(user.getKey()))
                                                 + ": "
                                                 + new ByteSize(user.getValue()))
                                 .collect(Collectors.joining(", "));
