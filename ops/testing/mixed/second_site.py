@@ -50,7 +50,7 @@ class SecondSite:
 
     def write(self, volume: str, image: Image, sectors: range, tag: int) -> None:
         image.put(sectors, tag)
-        file = self._task.world.scratch / self.name / "data"
+        file = self._task.world.scratch / self.name / "payload"
         file.write_bytes(image.render(sectors))
         request = f"write -s {file} {sectors.start * SECTOR} {len(sectors) * SECTOR}"
         self._run("qemu-io", "-f", "raw", "-c", request, f"{LOCAL_NBD}/{volume}")
