@@ -4,6 +4,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A row of the snapshots table.
@@ -111,145 +112,90 @@ public record SnapshotRow(
 
     /** Returns a copy with this id. */
     public SnapshotRow withId(SnapshotId other) {
-        return new SnapshotRow(
-                other,
-                volume,
-                name,
-                sizeBytes,
-                atMillis,
-                cuts,
-                origin,
-                heirs,
-                deleted,
-                group,
-                schedule,
-                publications);
+        return copy(row -> row.id = other);
     }
 
     /** Returns a copy with this group and stage. */
     public SnapshotRow inGroup(SnapshotGroup of) {
-        return new SnapshotRow(
-                id,
-                volume,
-                name,
-                sizeBytes,
-                atMillis,
-                cuts,
-                origin,
-                heirs,
-                deleted,
-                Optional.of(of),
-                schedule,
-                publications);
+        return copy(row -> row.group = Optional.of(of));
     }
 
     /** Returns a copy that belongs to this schedule or job. */
     public SnapshotRow of(long maker) {
-        return new SnapshotRow(
-                id,
-                volume,
-                name,
-                sizeBytes,
-                atMillis,
-                cuts,
-                origin,
-                heirs,
-                deleted,
-                group,
-                maker,
-                publications);
+        return copy(row -> row.schedule = maker);
     }
 
     /** Returns a copy with these snapshot points. */
     public SnapshotRow taken(List<ExtentCut> places) {
-        return new SnapshotRow(
-                id,
-                volume,
-                name,
-                sizeBytes,
-                atMillis,
-                places,
-                origin,
-                heirs,
-                deleted,
-                group,
-                schedule,
-                publications);
+        return copy(row -> row.cuts = places);
     }
 
     /** Returns a copy with this size. */
     public SnapshotRow withSize(long bytes) {
-        return new SnapshotRow(
-                id,
-                volume,
-                name,
-                bytes,
-                atMillis,
-                cuts,
-                origin,
-                heirs,
-                deleted,
-                group,
-                schedule,
-                publications);
+        return copy(row -> row.sizeBytes = bytes);
     }
 
     /** Returns a copy with this parent snapshot. */
     public SnapshotRow withOrigin(Optional<Origin> from) {
-        return new SnapshotRow(
-                id,
-                volume,
-                name,
-                sizeBytes,
-                atMillis,
-                cuts,
-                from,
-                heirs,
-                deleted,
-                group,
-                schedule,
-                publications);
+        return copy(row -> row.origin = from);
     }
 
     /** Returns a copy with this reference count. */
     public SnapshotRow withHeirs(int count) {
-        return new SnapshotRow(
-                id,
-                volume,
-                name,
-                sizeBytes,
-                atMillis,
-                cuts,
-                origin,
-                count,
-                deleted,
-                group,
-                schedule,
-                publications);
+        return copy(row -> row.heirs = count);
     }
 
     /** Returns a copy with these publications. */
     public SnapshotRow withPublications(Publications next) {
-        return new SnapshotRow(
-                id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group,
-                schedule, next);
+        return copy(row -> row.publications = next);
     }
 
     /** Returns a copy that is marked as deleted. */
     public SnapshotRow asDeleted() {
+        return copy(row -> row.deleted = true);
+    }
+
+    private SnapshotRow copy(Consumer<Draft> change) {
+        Draft row = new Draft(this);
+        change.accept(row);
         return new SnapshotRow(
-                id,
+                row.id,
                 volume,
                 name,
-                sizeBytes,
+                row.sizeBytes,
                 atMillis,
-                cuts,
-                origin,
-                heirs,
-                true,
-                group,
-                schedule,
-                publications);
+                row.cuts,
+                row.origin,
+                row.heirs,
+                row.deleted,
+                row.group,
+                row.schedule,
+                row.publications);
+    }
+
+    /** The components that a copy can change. */
+    private static final class Draft {
+        SnapshotId id;
+        long sizeBytes;
+        List<ExtentCut> cuts;
+        Optional<Origin> origin;
+        int heirs;
+        boolean deleted;
+        Optional<SnapshotGroup> group;
+        long schedule;
+        Publications publications;
+
+        Draft(SnapshotRow row) {
+            id = row.id;
+            sizeBytes = row.sizeBytes;
+            cuts = row.cuts;
+            origin = row.origin;
+            heirs = row.heirs;
+            deleted = row.deleted;
+            group = row.group;
+            schedule = row.schedule;
+            publications = row.publications;
+        }
     }
 
     /** Whether both rows describe the same snapshot with the same snapshot points. */

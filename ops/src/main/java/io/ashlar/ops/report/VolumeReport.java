@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -258,32 +259,8 @@ public record VolumeReport(
             return this;
         }
         Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
-        return new VolumeReport(
-                name,
-                id,
-                size,
-                extentSize,
-                minInSync,
-                coordinator,
-                epoch,
-                uris,
-                extents,
-                mirrors,
-                snapshots,
-                limits,
-                origin,
-                masterKey,
-                lastBackup,
-                backupSchedules,
-                deviceClass,
-                strictZones,
-                minCopies,
-                publications,
-                servers.below(ServerReport.READ_ONLY_PUBLICATIONS),
-                blockSize,
-                nvme,
-                labels,
-                formerNames);
+        return copy(report ->
+                report.readOnlyNotEnforcedBy = servers.below(ServerReport.READ_ONLY_PUBLICATIONS));
     }
 
     /** A copy that says how NVMe hosts attach the volume and its snapshots. */
@@ -303,32 +280,7 @@ public record VolumeReport(
                                                 new Query.ReadIdentity(view.volume().id()),
                                                 Answer.Identity.class))
                                 .flatMap(Answer.Identity::adopted));
-        return new VolumeReport(
-                name,
-                id,
-                size,
-                extentSize,
-                minInSync,
-                coordinator,
-                epoch,
-                uris,
-                extents,
-                mirrors,
-                snapshots,
-                limits,
-                origin,
-                masterKey,
-                lastBackup,
-                backupSchedules,
-                deviceClass,
-                strictZones,
-                minCopies,
-                publications,
-                readOnlyNotEnforcedBy,
-                blockSize,
-                hosts,
-                labels,
-                formerNames);
+        return copy(report -> report.nvme = hosts);
     }
 
     private static <A extends Answer> A ask(
@@ -338,32 +290,7 @@ public record VolumeReport(
 
     /** A copy that names the clone's parent snapshot. */
     public VolumeReport ofClone(String snapshot) {
-        return new VolumeReport(
-                name,
-                id,
-                size,
-                extentSize,
-                minInSync,
-                coordinator,
-                epoch,
-                uris,
-                extents,
-                mirrors,
-                snapshots,
-                limits,
-                Optional.of(snapshot),
-                masterKey,
-                lastBackup,
-                backupSchedules,
-                deviceClass,
-                strictZones,
-                minCopies,
-                publications,
-                readOnlyNotEnforcedBy,
-                blockSize,
-                nvme,
-                labels,
-                formerNames);
+        return copy(report -> report.origin = Optional.of(snapshot));
     }
 
     /**
@@ -381,6 +308,22 @@ public record VolumeReport(
             return this;
         }
         Answer.Jobs answer = reply.get();
+        return copy(report -> {
+            report.lastBackup = LastBackup.of(answer);
+            report.backupSchedules =
+                    answer.jobs().stream()
+                            .map(job ->
+                                    new BackupSchedule(
+                                            job.task().store(),
+                                            job.recurrence().every().toString(),
+                                            job.state().failure()))
+                            .toList();
+        });
+    }
+
+    private VolumeReport copy(Consumer<Draft> change) {
+        Draft report = new Draft(this);
+        change.accept(report);
         return new VolumeReport(
                 name,
                 id,
@@ -394,25 +337,36 @@ public record VolumeReport(
                 mirrors,
                 snapshots,
                 limits,
-                origin,
+                report.origin,
                 masterKey,
-                LastBackup.of(answer),
-                answer.jobs().stream()
-                        .map(job ->
-                                new BackupSchedule(
-                                        job.task().store(),
-                                        job.recurrence().every().toString(),
-                                        job.state().failure()))
-                        .toList(),
+                report.lastBackup,
+                report.backupSchedules,
                 deviceClass,
                 strictZones,
                 minCopies,
                 publications,
-                readOnlyNotEnforcedBy,
+                report.readOnlyNotEnforcedBy,
                 blockSize,
-                nvme,
+                report.nvme,
                 labels,
                 formerNames);
+    }
+
+    /** The components that a copy can change. */
+    private static final class Draft {
+        Optional<String> origin;
+        Optional<LastBackup> lastBackup;
+        List<BackupSchedule> backupSchedules;
+        List<String> readOnlyNotEnforcedBy;
+        List<NvmeReport> nvme;
+
+        Draft(VolumeReport report) {
+            origin = report.origin;
+            lastBackup = report.lastBackup;
+            backupSchedules = report.backupSchedules;
+            readOnlyNotEnforcedBy = report.readOnlyNotEnforcedBy;
+            nvme = report.nvme;
+        }
     }
 
     private static List<String> uris(VolumeView view) {
