@@ -12,6 +12,8 @@ from .parts import Part
 
 BUDGET_SECONDS = 15 * 60
 UNMEASURED_SECONDS = 5 * 60
+# A longer time, as measured on a busy machine, could keep a part out of every CI run.
+MAX_SECONDS = 8 * 60
 UPGRADE_STAGES = ("upgrade-tests", "older-tests")
 STAGE_OF_EVERY_RUN = "mixed"
 HEADER = """\
@@ -63,7 +65,7 @@ class Rotation:
 
     def seconds(self, part: str) -> int:
         result = self.latest.get(part)
-        return result.seconds if result and result.passed else UNMEASURED_SECONDS
+        return min(result.seconds, MAX_SECONDS) if result and result.passed else UNMEASURED_SECONDS
 
     def needs_upgrade_test(self, part: Part, formats: str) -> bool:
         result = self.latest.get(part.name)

@@ -55,6 +55,10 @@ class ScriptTest(unittest.TestCase):
         self.release(0, "--next", "-", log=log)
         self.assertEqual(before, self.due())
 
+    def test_a_part_that_was_slow_once_runs_again(self) -> None:
+        self.release(0, "--next", "-", log=str(Result(True, "a/one", 2000, "0Z", 1, "c", "f")))
+        self.assertIn("passed a/one", self.release(0, "a/one", "--within=780"))
+
 
 class RotationTest(unittest.TestCase):
     def setUp(self) -> None:
