@@ -124,15 +124,19 @@ class LivenessProbeTest {
                 (SSLServerSocket)
                         context.getServerSocketFactory()
                                 .createServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            Thread serving = Thread.ofVirtual().start(() -> shakeHands(listening));
+            // The first handshake of a busy JVM can outlast the probe's timeout.
+            TestGroup.await(() -> probe(listening, folder).role() != PeerState.Role.SILENT);
             assertEquals(
-                    Optional.of(
-                            new GroupInfo.Unavailable(
-                                    PeerState.Role.REFUSING,
-                                    "the certificate of the other side has expired")),
-                    LivenessProbe.check(address(listening), Optional.of(TlsFiles.in(folder))));
-            serving.join();
+                    new GroupInfo.Unavailable(
+                            PeerState.Role.REFUSING,
+                            "the certificate of the other side has expired"),
+                    probe(listening, folder));
         }
+    }
+
+    private static GroupInfo.Unavailable probe(SSLServerSocket peer, Path tls) {
+        Thread.ofVirtual().start(() -> shakeHands(peer));
+        return LivenessProbe.check(address(peer), Optional.of(TlsFiles.in(tls))).orElseThrow();
     }
 
     private static void shakeHands(SSLServerSocket peer) {
