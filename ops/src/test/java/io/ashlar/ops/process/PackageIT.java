@@ -100,6 +100,7 @@ class PackageIT {
                 1,
                 """
                 set -e
+                touch /etc/ashlar/attach-db.conf
                 mount -t tmpfs tmpfs /sys/block
                 mkdir /sys/block/nbd4242 /run/systemd/system/ashlar-attach@db.service.d
                 echo ashlar:db:7 >/sys/block/nbd4242/backend
