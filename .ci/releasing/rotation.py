@@ -60,8 +60,9 @@ class Rotation:
         lines += [str(result) for _, result in sorted(self.latest.items())]
         return HEADER + "".join(line + "\n" for line in lines)
 
-    def failed(self, part: str) -> bool:
-        return part in self.latest and not self.latest[part].passed
+    def is_mandatory(self, part: str) -> bool:
+        """Tells whether CI runs the part even if it is short of time."""
+        return part in list(self.due)[:1] or (part in self.latest and not self.latest[part].passed)
 
     def seconds(self, part: str) -> int:
         result = self.latest.get(part)

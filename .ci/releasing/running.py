@@ -23,10 +23,14 @@ def git(*arguments: str) -> str:
     return subprocess.run(["git", *arguments], stdout=subprocess.PIPE, text=True).stdout.strip()
 
 
-def formats() -> str:
+def utc(seconds: float) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
+
+
+def formats(*commit: str) -> str:
     """Returns a hash of the format numbers, wire versions and feature levels in the sources."""
-    constants = git("grep", "-hoE", FORMAT_CONSTANT, "--", "*/src/main/*.java")
-    levels = git("grep", "-hoE", NUMBERED_CONSTANT, "--", *FORMAT_LISTS)
+    constants = git("grep", "-hoE", FORMAT_CONSTANT, *commit, "--", "*/src/main/*.java")
+    levels = git("grep", "-hoE", NUMBERED_CONSTANT, *commit, "--", *FORMAT_LISTS)
     numbers = sorted(re.findall(r"\b\d+", f"{constants}\n{levels}"))
     return hashlib.sha256(" ".join(numbers).encode()).hexdigest()[:6]
 
@@ -49,7 +53,7 @@ def run(part: Part, seed: int, timeout_seconds: float) -> Result:
         finally:
             process.terminate()
     result = Result(passed, part.name, round(time.monotonic() - began),
-                    time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()), seed, *source)
+                    utc(time.time()), seed, *source)
     with open(OUT / "results", "a") as results:
         print(result, file=results)
     if not passed:

@@ -24,10 +24,9 @@ class ScriptTest(unittest.TestCase):
         self.rotation = self.root / ".ci/rotation"
         self.rotation.write_text("")
         (self.root / ".ci/parts").write_text("a: any\n  one test ! -e bug; true\n  more*5 true\n")
-        subprocess.run("git init -q && git -c user.name=test -c user.email=test@localhost"
-                       " -c commit.gpgsign=false commit -qm test --allow-empty",
-                       shell=True, cwd=self.root, check=True)
-        self.release(0, "--next")
+        subprocess.run("git init -q && .ci/release --next && git add .ci/rotation && git"
+                       " -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false"
+                       " commit -qm test", shell=True, cwd=self.root, check=True)
 
     def release(self, code: int, *arguments: str, log: str = "") -> str:
         done = subprocess.run([self.root / ".ci/release", "--prepared", *arguments], input=log,
@@ -50,10 +49,17 @@ class ScriptTest(unittest.TestCase):
 
     def test_parts_without_time_stay_due(self) -> None:
         before = self.due()
+        del before["a/one"]
         log = self.release(0, "--due", "--within=0")
         self.assertEqual(list(before), re.findall(r"still due: (\S+)", log))
         self.release(0, "--next", "-", log=log)
-        self.assertEqual(before, self.due())
+        self.assertLessEqual(before.items(), self.due().items())
+
+    def test_a_passed_commit_advances_only_by_the_part_that_must_have_run(self) -> None:
+        for _ in range(2):
+            self.release(0, "--next", "--passed=HEAD")
+            self.assertEqual(["a/more-1", "a/more-2", "a/more-3"], list(self.due()))
+        self.release(2, "--next", "--passed=unknown")
 
     def test_a_part_that_was_slow_once_runs_again(self) -> None:
         self.release(0, "--next", "-", log=str(Result(True, "a/one", 2000, "0Z", 1, "c", "f")))
