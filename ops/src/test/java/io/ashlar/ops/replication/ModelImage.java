@@ -59,11 +59,16 @@ final class ModelImage {
         return new ChangeList(ranges, end == size ? ChangeList.END : end);
     }
 
-    byte[] read(List<ChangedRange> ranges) {
-        ByteBuffer bytes = ByteBuffer.allocate(ranges.size() * Blocks.SIZE);
-        for (int i = 0; i < ranges.size(); i++) {
-            assertEquals(Blocks.SIZE, ranges.get(i).length());
-            bytes.putInt(i * Blocks.SIZE, values[(int) (ranges.get(i).offset() / Blocks.SIZE)]);
+    static IntStream blocks(ChangedRange range) {
+        assertEquals(0, (range.offset() | range.length()) % Blocks.SIZE, range::toString);
+        int first = (int) (range.offset() / Blocks.SIZE);
+        return IntStream.range(first, first + (int) (range.length() / Blocks.SIZE));
+    }
+
+    byte[] read(int[] blocks) {
+        ByteBuffer bytes = ByteBuffer.allocate(blocks.length * Blocks.SIZE);
+        for (int i = 0; i < blocks.length; i++) {
+            bytes.putInt(i * Blocks.SIZE, values[blocks[i]]);
         }
         return bytes.array();
     }

@@ -347,12 +347,11 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
             @Override
             public byte[] read(List<ChangedRange> ranges) {
                 ModelImage image = image(row.get().id());
-                if (ranges.stream()
-                        .anyMatch(range ->
-                                disk(volume).isBad(image, (int) (range.offset() / Blocks.SIZE)))) {
+                int[] blocks = ranges.stream().flatMapToInt(ModelImage::blocks).toArray();
+                if (IntStream.of(blocks).anyMatch(block -> disk(volume).isBad(image, block))) {
                     throw new StorageException(ErrorCode.IO, "a block is unreadable");
                 }
-                return image.read(ranges);
+                return image.read(blocks);
             }
         };
     }
@@ -363,12 +362,16 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
         return new Writer() {
             @Override
             public void write(long offset, byte[] data, int from, int count) {
-                disk.write(publication, offset, ByteBuffer.wrap(data).getInt(from));
+                for (int at = 0; at < count; at += Blocks.SIZE) {
+                    disk.write(publication, offset + at, ByteBuffer.wrap(data).getInt(from + at));
+                }
             }
 
             @Override
             public void zero(long offset, long length) {
-                disk.write(publication, offset, 0);
+                for (long at = 0; at < length; at += Blocks.SIZE) {
+                    disk.write(publication, offset + at, 0);
+                }
             }
 
             @Override

@@ -42,6 +42,11 @@ class TwoSiteSimulationTest {
         assertEquals(Set.of(), missing);
     }
 
+    @Test
+    void adjacentLostBlocksAreFetchedAgain() {
+        assertEquals(1, TwoSiteSimulation.run(980625497, 1, FaultyPorts.Bug.NONE).get("bad block"));
+    }
+
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void aPlantedBugIsFound(FaultyPorts.Bug bug) {
