@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.metadata.model.replication.ReplicationPoint;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -34,6 +35,15 @@ public enum KeptPoint {
         return this == LOST_WRITES
                 ? new UUID(ID_PREFIX, first.snapshot().value())
                 : new UUID(ID_PREFIX + 1, first.volume().value());
+    }
+
+    /** Whether a hold keeps a point, and this snapshot belongs to that point. */
+    public static boolean covers(HoldRow hold, SnapshotRow snapshot) {
+        long first = hold.snapshot().snapshot().value();
+        ReplicationPoint point = new ReplicationPoint(first, ReplicationPoint.Kind.RECEIVED, 0);
+        return point.name().equals(snapshot.name())
+                && isReasonFor(hold)
+                && ReplicationPoint.isNamedAsPoint(snapshot.id(), snapshot.name());
     }
 
     /** Whether a hold was placed for one of these reasons. */

@@ -100,6 +100,18 @@ class ReplicaProtectionTest extends OnTwoSites {
     }
 
     @Test
+    void theHoldKeepsEverySnapshotOfThePointAfterAPromotion() {
+        String point = replica.snapshots().getLast().name();
+        Command delete = new Command.DeleteSnapshot(log(replica).row().name(), point);
+        log(primary).overrideWithZeros();
+        move();
+        assertFails("before the primary was overridden", () -> replica.accept(delete));
+
+        replica.accept(new Command.ReleaseHold(holds().getFirst().id()));
+        replica.accept(delete);
+    }
+
+    @Test
     void thePointBeforeARollbackOfThePrimaryStays() {
         assertKeepsThePointBefore(() -> {
             ReplicationRow row = primary.group();

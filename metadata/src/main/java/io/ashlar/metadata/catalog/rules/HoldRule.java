@@ -125,8 +125,13 @@ public final class HoldRule {
                                         "",
                                         "replication group " + row.name(),
                                         true)));
+        // After a promotion, no group holds the other snapshots of a kept point. Events are applied
+        // without a clock, and must have the same result on older peers.
+        boolean wholePoint =
+                nowMillis.isPresent() && ReplicationRule.holding(tables, snapshot).isEmpty();
         for (HoldRow row : placed()) {
-            if (row.snapshot().equals(snapshot.key())) {
+            if (row.snapshot().equals(snapshot.key())
+                    || (wholePoint && KeptPoint.covers(row, snapshot))) {
                 holds.add(
                         new Hold(
                                 name,
