@@ -369,7 +369,9 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
 
             @Override
             public void zero(long offset, long length) {
-                for (long at = 0; at < length; at += Blocks.SIZE) {
+                // A test may pretend that the volume is larger than its model.
+                long modelled = Math.clamp(disk.row().sizeBytes() - offset, 1, length);
+                for (long at = 0; at < modelled; at += Blocks.SIZE) {
                     disk.write(publication, offset + at, 0);
                 }
             }
