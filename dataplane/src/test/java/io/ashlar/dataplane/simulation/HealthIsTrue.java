@@ -187,7 +187,7 @@ final class HealthIsTrue {
     /** Returns the servers on which an extent really has a usable mirror. */
     private List<Server> holders(ExtentId extent) {
         return world.trustedMembers(extent).stream()
-                .map(mirror -> world.server(world.location(mirror.id()).server()))
+                .map(mirror -> world.serverOf(mirror.id()))
                 .filter(HealthIsTrue::works)
                 .distinct()
                 .toList();

@@ -122,19 +122,16 @@ final class MaintenanceOperator {
         int required = setup.minCopies() > 1 ? setup.minCopies() : Math.min(2, setup.mirrors() - 1);
         for (ExtentRow row : world.rows()) {
             boolean here =
-                    row.mirrors().stream().anyMatch(mirror -> serverOf(mirror).equals(entered));
+                    row.mirrors().stream()
+                            .anyMatch(mirror -> world.serverOf(mirror).equals(entered));
             long copies =
                     row.inSync().stream()
-                            .filter(mirror -> !inMaintenance(serverOf(mirror)))
+                            .filter(mirror -> !inMaintenance(world.serverOf(mirror)))
                             .count();
             if (here && copies < required) {
                 throw new Violation(SPARE, entered + " entered maintenance mode with " + row);
             }
         }
-    }
-
-    private Server serverOf(MirrorId mirror) {
-        return world.server(world.location(mirror).server());
     }
 
     /** Passes on the handovers that the leader puts into its answers to heartbeats. */

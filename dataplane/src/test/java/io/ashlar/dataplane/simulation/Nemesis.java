@@ -95,6 +95,7 @@ final class Nemesis {
     }
 
     private void strike(Fault fault, Server server) {
+        ModelDevice device = server.device();
         switch (fault) {
             case CRASH -> {
                 server.crash();
@@ -131,29 +132,6 @@ final class Nemesis {
             }
             case HAND_OVER -> handOver();
             case CLIENT_RECONNECTS -> clientMoves();
-            case DISK_STALLS, DISK_SLOW, DISK_FAILS, SYNC_FAILS, DISK_FULL -> disk(fault, server);
-            case DEVICE_REPLACED -> replaceDevice(server);
-            case ROLLED_BACK -> images.rollBack(server);
-            case DUPLICATED -> images.duplicate(server);
-            case DRAIN -> {
-                world.metadata().own(new Command.DrainServer(server.id(), true));
-                later(
-                        aWhile(Nanos.seconds(8)),
-                        () -> world.metadata().own(new Command.DrainServer(server.id(), false)));
-            }
-            case BIT_ROT -> rot();
-            case CLOCK_RATE ->
-                    server.clock().gain(rng.between(-DRIFT_MILLIONTHS, DRIFT_MILLIONTHS));
-            case NETWORK_SLOW -> {
-                world.network().slowest(rng.between(Nanos.millis(5), Nanos.millis(700)));
-                later(aWhile(Nanos.seconds(4)), () -> world.network().slowest(Nanos.millis(2)));
-            }
-        }
-    }
-
-    private void disk(Fault fault, Server server) {
-        ModelDevice device = server.device();
-        switch (fault) {
             case DISK_STALLS -> device.stall(eventQueue.now() + aWhile(Nanos.seconds(3)));
             case DISK_SLOW -> {
                 device.slowness(rng.between(10, 300));
@@ -173,32 +151,22 @@ final class Nemesis {
                 device.room(room, room < 4 ? 0 : ModelDevice.MARGIN);
                 later(aWhile(Nanos.seconds(4)), device::roomAgain);
             }
-            case CRASH,
-                    AMBUSH,
-                    POWER_LOSS,
-                    RACK_OUTAGE,
-                    SHUT_DOWN,
-                    FREEZE,
-                    CUT_ONE_WAY,
-                    CUT_BOTH_WAYS,
-                    ISOLATE,
-                    SHIFTING_SIDES,
-                    BREAK_LINK,
-                    LINK_OVERTAKEN,
-                    METADATA_DOWN,
-                    METADATA_LOSSY,
-                    METADATA_LATE,
-                    CUT_FROM_METADATA,
-                    HAND_OVER,
-                    CLIENT_RECONNECTS,
-                    DEVICE_REPLACED,
-                    ROLLED_BACK,
-                    DUPLICATED,
-                    DRAIN,
-                    BIT_ROT,
-                    CLOCK_RATE,
-                    NETWORK_SLOW ->
-                    throw new IllegalArgumentException(fault.toString());
+            case DEVICE_REPLACED -> replaceDevice(server);
+            case ROLLED_BACK -> images.rollBack(server);
+            case DUPLICATED -> images.duplicate(server);
+            case DRAIN -> {
+                world.metadata().own(new Command.DrainServer(server.id(), true));
+                later(
+                        aWhile(Nanos.seconds(8)),
+                        () -> world.metadata().own(new Command.DrainServer(server.id(), false)));
+            }
+            case BIT_ROT -> rot();
+            case CLOCK_RATE ->
+                    server.clock().gain(rng.between(-DRIFT_MILLIONTHS, DRIFT_MILLIONTHS));
+            case NETWORK_SLOW -> {
+                world.network().slowest(rng.between(Nanos.millis(5), Nanos.millis(700)));
+                later(aWhile(Nanos.seconds(4)), () -> world.network().slowest(Nanos.millis(2)));
+            }
         }
     }
 

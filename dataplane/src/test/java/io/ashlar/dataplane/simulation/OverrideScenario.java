@@ -86,7 +86,7 @@ final class OverrideScenario {
         }
         for (ExtentRow row : world.rows()) {
             Set<Server> servers = new HashSet<>();
-            row.inSync().forEach(mirror -> servers.add(serverOf(mirror)));
+            row.inSync().forEach(mirror -> servers.add(world.serverOf(mirror)));
             boolean choice = row.mirrors().stream().anyMatch(m -> goesBack(row, m));
             if (choice && survivable(servers)) {
                 strike(world.servers().stream().filter(servers::contains).toList());
@@ -110,10 +110,6 @@ final class OverrideScenario {
         return last.seq() - SharedHistory.lastShared(last, row.history());
     }
 
-    private Server serverOf(MirrorId mirror) {
-        return world.server(world.location(mirror).server());
-    }
-
     /**
      * Whether every extent has a mirror on another server, however old, and no surplus mirror that
      * could be retired before the loss is noticed.
@@ -124,7 +120,7 @@ final class OverrideScenario {
                         row.mirrors().size() == world.setup().mirrors()
                                 && row.mirrors().stream()
                                         .anyMatch(m ->
-                                                !servers.contains(serverOf(m))
+                                                !servers.contains(world.serverOf(m))
                                                         && world.stored(m).isPresent()));
     }
 
@@ -133,7 +129,7 @@ final class OverrideScenario {
         world.trace().add("disaster", servers + (forEver ? " for ever" : " for now"));
         for (ExtentRow row : world.rows()) {
             row.mirrors().stream()
-                    .filter(mirror -> servers.contains(serverOf(mirror)))
+                    .filter(mirror -> servers.contains(world.serverOf(mirror)))
                     .forEach(mirror -> lost.add(world.location(mirror)));
         }
         boolean power = rng.oneIn(2);
@@ -226,7 +222,7 @@ final class OverrideScenario {
      */
     private void acceptUndetectedImages(ExtentRow row) {
         for (MirrorId member : row.current()) {
-            Server server = serverOf(member);
+            Server server = world.serverOf(member);
             server.device()
                     .mirror(member)
                     .filter(mirror -> mirror.fromImage() && !isLost(member))

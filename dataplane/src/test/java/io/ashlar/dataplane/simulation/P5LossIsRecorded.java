@@ -61,6 +61,6 @@ final class P5LossIsRecorded implements Checker {
     private long suspectSince(MirrorId mirror) {
         return world.stored(mirror)
                 .map(ModelMirror::suspectSince)
-                .orElseGet(() -> world.server(world.location(mirror).server()).replacedAt());
+                .orElseGet(() -> world.serverOf(mirror).replacedAt());
     }
 }

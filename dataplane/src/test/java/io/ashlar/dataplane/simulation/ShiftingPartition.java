@@ -54,7 +54,7 @@ final class ShiftingPartition {
                 .limit(1)
                 .flatMap(coordinatorEpoch -> coordinatorEpoch.volume().extents().stream())
                 .flatMap(extent -> world.row(extent).inSync().stream())
-                .forEach(mirror -> side.add(world.server(world.location(mirror).server())));
+                .forEach(mirror -> side.add(world.serverOf(mirror)));
         return side;
     }
 

@@ -111,7 +111,7 @@ final class VersionDamage {
     }
 
     private void drain(ModelMirror mirror) {
-        Server server = world.server(world.location(mirror.id()).server());
+        Server server = world.serverOf(mirror.id());
         world.metadata().own(new Command.DrainServer(server.id(), true));
         world.eventQueue()
                 .after(

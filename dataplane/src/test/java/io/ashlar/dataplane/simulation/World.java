@@ -286,6 +286,10 @@ final class World {
         return Optional.ofNullable(locations.get(mirror)).orElseThrow();
     }
 
+    Server serverOf(MirrorId mirror) {
+        return server(location(mirror).server());
+    }
+
     /** Whether a mirror is on a server that is being drained. */
     boolean drains(MirrorId mirror) {
         return metadata.tables()
