@@ -1,5 +1,6 @@
 package io.ashlar.ops.api;
 
+import static io.ashlar.ops.testing.MemoryCluster.registration;
 import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +13,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeviceChecks;
@@ -96,17 +98,8 @@ class HealthApiTest {
     void aServerThatHasNotReportedIsNotHealthy() {
         ServerId server = new ServerId("server-2");
         api.cluster.submit(new Command.ExpireServer(server, 2));
-        api.cluster.submit(
-                new Command.RegisterServer(
-                        server,
-                        new UUID(3, 2),
-                        20,
-                        "zone-2",
-                        new HostPort("127.0.0.1", 7002),
-                        new HostPort("127.0.0.1", 8002),
-                        List.of(
-                                new Command.OfferedDevice(
-                                        new DeviceId(new UUID(4, 2)), "/disk", 1L << 40))));
+        OfferedDevice disk = new OfferedDevice(new DeviceId(new UUID(4, 2)), "/disk", 1L << 40);
+        api.cluster.submit(registration(2, 20, "zone-2", disk));
         assertFalse(get("health").get("healthy").asBoolean());
         assertEquals("[\"server-2\"]", get("health").get("serversUnknown").toString());
         assertEquals("unknown", get("volumes/db").at("/condition/writable").asText());

@@ -1,6 +1,7 @@
 package io.ashlar.ops.explain;
 
 import static io.ashlar.ops.testing.MemoryCluster.device;
+import static io.ashlar.ops.testing.MemoryCluster.registration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -14,6 +15,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
@@ -349,17 +351,9 @@ class ExplanationTest {
         ServerId server = holderOf(1);
         int number = Integer.parseInt(server.name().substring("server-".length()));
         expire(server);
-        catalog.submit(
-                new Command.RegisterServer(
-                        server,
-                        new UUID(3, number),
-                        number + 10,
-                        "zone",
-                        new HostPort("127.0.0.1", 7000 + number),
-                        new HostPort("127.0.0.1", 8000 + number),
-                        List.of(
-                                new Command.OfferedDevice(
-                                        new DeviceId(new UUID(4, 44)), "/disk" + number, GIB))));
+        OfferedDevice disk =
+                new OfferedDevice(new DeviceId(new UUID(4, 44)), "/disk" + number, GIB);
+        catalog.submit(registration(number, number + 10, "zone", disk));
         Finding finding = volume().findings().getFirst();
         assertTrue(finding.why().contains("has failed"), finding.why());
         assertTrue(finding.todo().startsWith("The disk has already been replaced"), finding.todo());

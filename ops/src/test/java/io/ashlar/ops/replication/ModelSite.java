@@ -1,11 +1,11 @@
 package io.ashlar.ops.replication;
 
+import static io.ashlar.ops.testing.MemoryCluster.registration;
 import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -17,6 +17,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.DamagedPage;
@@ -97,14 +98,8 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
     ModelSite(int number, LongSupplier clock) {
         catalog = new Catalog(new ClusterId(new UUID(1, number)), Duration.ofSeconds(2), clock);
         accept(
-                new Command.RegisterServer(
-                        SERVER.server(),
-                        new UUID(3, 1),
-                        1,
-                        "zone",
-                        new HostPort("127.0.0.1", 7001),
-                        new HostPort("127.0.0.1", 8001),
-                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1L << 40))));
+                registration(
+                        1, SERVER.nonce(), "zone", new OfferedDevice(DEVICE, "/disk", 1L << 40)));
         setFull(false);
         accept(new Command.SetRemote(REMOTE, SETTINGS));
         replaceRunner();

@@ -124,16 +124,30 @@ public final class MemoryCluster extends FaultyClient {
     public void register(
             int number, String name, String zone, String host, OfferedDevice... devices) {
         servers.put(number, new ServerId(name));
-        Command command =
-                new Command.RegisterServer(
-                        new ServerId(name),
-                        new UUID(3, number),
-                        number,
-                        zone,
-                        new HostPort(host, 7000 + number),
-                        new HostPort(host, 8000 + number),
-                        List.of(devices));
+        Command command = registration(number, name, number, zone, host, devices);
         assertInstanceOf(Answer.Registered.class, accept(command));
+    }
+
+    /** Returns the command with which a process of "server-N" registers one device. */
+    public static Command registration(int number, long nonce, String zone, OfferedDevice device) {
+        return registration(number, "server-" + number, nonce, zone, "127.0.0.1", device);
+    }
+
+    private static Command registration(
+            int number,
+            String name,
+            long nonce,
+            String zone,
+            String host,
+            OfferedDevice... devices) {
+        return new Command.RegisterServer(
+                new ServerId(name),
+                new UUID(3, number),
+                nonce,
+                zone,
+                new HostPort(host, 7000 + number),
+                new HostPort(host, 8000 + number),
+                List.of(devices));
     }
 
     /** Adds "server-N" in "zone-N", with the current feature level and a device of 1 TiB. */
