@@ -9,13 +9,14 @@ import io.ashlar.ops.action.schedule.ScheduleSelectors;
 import io.ashlar.ops.action.schedule.ScheduledBackups;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
+import io.ashlar.ops.report.Report;
 import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,8 +37,20 @@ final class ScheduledBackupCommands {
                 new Drill(session));
     }
 
-    private static <R> R use(Session session, Function<ScheduledBackups, R> work) {
-        return session.withClient(metadata -> work.apply(new ScheduledBackups(metadata)));
+    /** Acts on the schedules of the target's volumes or labels, and prints the result. */
+    private static void apply(
+            Session session,
+            ScheduleTarget target,
+            BiFunction<ScheduledBackups, List<String>, Report> byVolumes,
+            BiFunction<ScheduleSelectors, Map<String, String>, Report> byLabels) {
+        Optional<Map<String, String>> labels = target.labels();
+        session.print(
+                session.withClient(metadata ->
+                        labels.isPresent()
+                                ? byLabels.apply(
+                                        ScheduleSelectors.ofBackups(metadata), labels.get())
+                                : byVolumes.apply(
+                                        new ScheduledBackups(metadata), target.volumes())));
     }
 
     @Command(
@@ -104,29 +117,16 @@ final class ScheduledBackupCommands {
                             StoreLocation.of(store.location()),
                             store.key().map(StoreLocation::absolute).orElse(""),
                             keep);
-            Optional<Map<String, String>> labels = target.labels();
-            if (labels.isEmpty()) {
-                session.print(
-                        use(
-                                session,
-                                all ->
-                                        all.set(
-                                                target.volumes(),
-                                                recurrence,
-                                                task,
-                                                drillEvery,
-                                                true,
-                                                warnings)));
-                warnings.succeeded();
-                return;
-            }
-            session.print(
-                    session.withClient(metadata ->
-                            ScheduleSelectors.ofBackups(metadata)
-                                    .set(
-                                            labels.get(),
-                                            ScheduleSettings.ofBackups(
-                                                    recurrence, task, drillEvery))));
+            apply(
+                    session,
+                    target,
+                    (all, volumes) ->
+                            all.set(volumes, recurrence, task, drillEvery, true, warnings),
+                    (all, labels) ->
+                            all.set(
+                                    labels,
+                                    ScheduleSettings.ofBackups(recurrence, task, drillEvery)));
+            warnings.succeeded();
         }
     }
 
@@ -169,6 +169,10 @@ final class ScheduledBackupCommands {
         private Optional<String> location() {
             return store.map(StoreLocation::of);
         }
+
+        private boolean matchesStore(ScheduleSettings settings) {
+            return location().stream().allMatch(settings.backup().orElseThrow().store()::equals);
+        }
     }
 
     @Command(
@@ -185,25 +189,11 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            Optional<Map<String, String>> labels = which.target.labels();
-            if (labels.isEmpty()) {
-                session.print(
-                        use(session, all -> all.remove(which.target.volumes(), which.location())));
-                return;
-            }
-            session.print(
-                    session.withClient(metadata ->
-                            ScheduleSelectors.ofBackups(metadata)
-                                    .remove(
-                                            labels.get(),
-                                            settings ->
-                                                    which.location().stream()
-                                                            .allMatch(
-                                                                    settings.backup()
-                                                                                    .orElseThrow()
-                                                                                    .store()
-                                                                            ::equals),
-                                            false)));
+            apply(
+                    session,
+                    which.target,
+                    (all, volumes) -> all.remove(volumes, which.location()),
+                    (all, labels) -> all.remove(labels, which::matchesStore, false));
         }
     }
 
@@ -222,24 +212,11 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            session.print(
-                    which.target
-                            .labels()
-                            .map(labels ->
-                                    session.withClient(metadata ->
-                                            ScheduleSelectors.ofBackups(metadata)
-                                                    .run(
-                                                            labels,
-                                                            which.location(),
-                                                            session.newWait())))
-                            .orElseGet(() ->
-                                    use(
-                                            session,
-                                            all ->
-                                                    all.run(
-                                                            which.target.volumes(),
-                                                            which.location(),
-                                                            session.newWait()))));
+            apply(
+                    session,
+                    which.target,
+                    (all, volumes) -> all.run(volumes, which.location(), session.newWait()),
+                    (all, labels) -> all.run(labels, which.location(), session.newWait()));
         }
     }
 
@@ -260,24 +237,11 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            session.print(
-                    which.target
-                            .labels()
-                            .map(labels ->
-                                    session.withClient(metadata ->
-                                            ScheduleSelectors.ofBackups(metadata)
-                                                    .drill(
-                                                            labels,
-                                                            which.location(),
-                                                            session.newWait())))
-                            .orElseGet(() ->
-                                    use(
-                                            session,
-                                            all ->
-                                                    all.drill(
-                                                            which.target.volumes(),
-                                                            which.location(),
-                                                            session.newWait()))));
+            apply(
+                    session,
+                    which.target,
+                    (all, volumes) -> all.drill(volumes, which.location(), session.newWait()),
+                    (all, labels) -> all.drill(labels, which.location(), session.newWait()));
         }
     }
 }
