@@ -1,53 +1,56 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.api.Internal;
-import io.ashlar.metadata.model.replication.ReplicationPoint;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The reasons why a replica keeps a point until an operator releases it. The point gets a hold on
- * its first snapshot, which keeps all its snapshots. The id of the hold follows from its reason, so
- * placing it can be repeated.
+ * The reasons why a replica keeps a point until an operator releases it. Each of its snapshots gets
+ * a hold. The id of a hold follows from its reason, so placing it can be repeated.
  */
 @Internal
 public enum KeptPoint {
     /** The primary may have lost writes. Each such loss keeps one point. */
-    LOST_WRITES("the last point before the primary was overridden or rolled back"),
+    LOST_WRITES(0, "the last point before the primary was overridden or rolled back"),
     /** The primary cannot read some blocks. That lasts, so only the first point is kept. */
-    LOST_BLOCKS("a point from before blocks of the primary became unreadable");
+    LOST_BLOCKS(1, "a point from before blocks of the primary became unreadable");
 
     /** Has the UUID version 8, so no random id begins with it. */
-    private static final long ID_PREFIX = 0x6b657074_0000_8000L;
+    private static final long FIRST_PREFIX = 0x6b657074_0000_8000L;
 
+    private final long prefix;
     private final String description;
 
-    KeptPoint(String description) {
+    KeptPoint(int number, String description) {
+        this.prefix = FIRST_PREFIX + number;
         this.description = description;
     }
 
-    public HoldRow hold(SnapshotKey first, String group) {
-        return new HoldRow(
-                id(first), first, "replication group " + group + ", as " + description, 0);
+    public HoldRow hold(SnapshotKey key, String group) {
+        UUID id = new UUID(prefix, key.snapshot().value());
+        return new HoldRow(id, key, "replication group " + group + ", as " + description, 0);
     }
 
-    private UUID id(SnapshotKey first) {
-        return this == LOST_WRITES
-                ? new UUID(ID_PREFIX, first.snapshot().value())
-                : new UUID(ID_PREFIX + 1, first.volume().value());
+    /** Returns the reason for a hold, if it keeps a point. */
+    public static Optional<KeptPoint> of(UUID hold) {
+        return Stream.of(values())
+                .filter(reason -> reason.prefix == hold.getMostSignificantBits())
+                .findAny();
     }
 
-    /** Whether a hold keeps a point, and this snapshot belongs to that point. */
-    public static boolean covers(HoldRow hold, SnapshotRow snapshot) {
-        long first = hold.snapshot().snapshot().value();
-        ReplicationPoint point = new ReplicationPoint(first, ReplicationPoint.Kind.RECEIVED, 0);
-        return point.name().equals(snapshot.name())
-                && isReasonFor(hold)
-                && ReplicationPoint.isNamedAsPoint(snapshot.id(), snapshot.name());
+    /**
+     * Returns a key that two holds share if they keep the same point for the same reason.
+     *
+     * @param snapshot the held snapshot, as {@code VOLUME@NAME}
+     */
+    public static String keyOf(UUID hold, String snapshot) {
+        String point = snapshot.substring(snapshot.lastIndexOf('@'));
+        return of(hold).map(reason -> reason + point).orElseGet(hold::toString);
     }
 
     /** Whether a hold was placed for one of these reasons. */
     public static boolean isReasonFor(HoldRow hold) {
-        return Stream.of(values()).anyMatch(reason -> reason.id(hold.snapshot()).equals(hold.id()));
+        return of(hold.id()).isPresent();
     }
 }

@@ -11,6 +11,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
@@ -136,6 +137,18 @@ class HoldsTest {
 
         assertFalse(cluster.applies(renewal));
         assertEquals(List.of(), cluster.tables.holds().rows());
+    }
+
+    @Test
+    void aTruncatedListHasEveryHoldThatCanBeReleased() {
+        cluster.accepted(cloneSnapshot("db", oldest.name(), "clone", 3));
+        SnapshotRow newer = fire();
+        IntStream.range(0, HoldRule.MAX_HOLDS)
+                .mapToObj(i -> new HoldRow(new UUID(0, i), newer.key(), "a backup", 0))
+                .forEach(row -> cluster.tables.holds().put(row.id(), row));
+
+        assertEquals(HoldRule.MAX_HOLDS, holds().size());
+        assertFalse(holds().stream().anyMatch(hold -> hold.id().isEmpty()));
     }
 
     @Test

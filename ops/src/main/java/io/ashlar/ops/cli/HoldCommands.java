@@ -7,9 +7,11 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.ReleaseHold;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Hold;
+import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.HoldsReport;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import picocli.CommandLine.Command;
@@ -49,13 +51,14 @@ final class HoldCommands {
     @Command(
             name = "release",
             description =
-                    "Releases the hold of a process that has gone. The snapshot is not deleted, but its schedule may then delete it.")
+                    "Releases the hold of a process that has gone, or the holds that keep a replication point. The snapshot is not deleted, but its schedule may then delete it.")
     void release(
             @Parameters(paramLabel = "ID", description = "The id that 'hold list' shows.") UUID id,
             @Option(names = "--force", description = "Releases the hold even while it is active.")
                     boolean force) {
+        List<Hold> holds = holds(Optional.empty()).holds();
         Hold hold =
-                holds(Optional.empty()).holds().stream()
+                holds.stream()
                         .filter(found -> found.id().equals(id.toString()))
                         .findFirst()
                         .orElseThrow(() ->
@@ -68,6 +71,16 @@ final class HoldCommands {
                     ErrorCode.IN_USE,
                     "the snapshot is still needed by %s: add --force to release it anyway"
                             .formatted(hold.owner()));
+        }
+        // The named hold goes last, so that an interrupted command can be repeated.
+        String key = KeptPoint.keyOf(id, hold.snapshot());
+        for (Hold other : holds) {
+            if (other.kind() == Hold.Kind.PROCESS && !other.equals(hold)) {
+                UUID otherId = UUID.fromString(other.id());
+                if (KeptPoint.keyOf(otherId, other.snapshot()).equals(key)) {
+                    session.submit(new ReleaseHold(otherId), Answer.Done.class);
+                }
+            }
         }
         session.submit(new ReleaseHold(id), Answer.Done.class);
         session.print(new DoneReport("released", hold.snapshot()));

@@ -1,9 +1,11 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -13,11 +15,14 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Keeps a replica's newest point if it may have data that the primary has lost. It is called before
- * a transfer is opened, so the hold exists before a newer point can make that one expire.
+ * a transfer is opened, so the holds exist before a newer point can make that one expire.
  */
 final class LossGuard {
 
@@ -31,7 +36,6 @@ final class LossGuard {
         if (newest.isEmpty()) {
             return;
         }
-        SnapshotKey first = new SnapshotKey(row.volumes().getFirst(), newest.get().snapshot(0));
         // A primary that was rolled back no longer has the newest point in common.
         if (row.state()
                 .base()
@@ -39,10 +43,10 @@ final class LossGuard {
                         base.local().point() < newest.get().id()
                                 || lostWrites(base.remote(), offer))
                 .orElse(true)) {
-            place(metadata, KeptPoint.LOST_WRITES.hold(first, row.name()));
+            keep(metadata, row, newest.get(), KeptPoint.LOST_WRITES);
         }
         if (offer.losses().filter(PrimaryLosses::unreadable).isPresent()) {
-            place(metadata, KeptPoint.LOST_BLOCKS.hold(first, row.name()));
+            keep(metadata, row, newest.get(), KeptPoint.LOST_BLOCKS);
         }
     }
 
@@ -74,13 +78,34 @@ final class LossGuard {
                 .orElse(List.of());
     }
 
-    private static void place(MetadataRequests metadata, HoldRow hold) {
-        if (metadata
-                .ask(new Query.ListHolds(Optional.of(hold.snapshot().volume())), Answer.Holds.class)
+    /** The first volume's hold is placed last, so it shows that the others exist. */
+    private static void keep(
+            MetadataRequests metadata,
+            ReplicationRow row,
+            ReplicationPoint point,
+            KeptPoint reason) {
+        Predicate<Hold> onPoint = hold -> hold.snapshot().endsWith("@" + point.name());
+        if (holds(metadata, row.volumes().getFirst(), Hold.Kind.PROCESS)
+                .filter(hold -> reason == KeptPoint.LOST_BLOCKS || onPoint.test(hold))
+                .flatMap(hold -> KeptPoint.of(UUID.fromString(hold.id())).stream())
+                .anyMatch(reason::equals)) {
+            return;
+        }
+        for (int i = row.volumes().size() - 1; i >= 0; i--) {
+            SnapshotKey snapshot = new SnapshotKey(row.volumes().get(i), point.snapshot(i));
+            // A volume that joined the group after the point has no snapshot to hold.
+            if (holds(metadata, snapshot.volume(), Hold.Kind.REPLICATION).anyMatch(onPoint)) {
+                HoldRow hold = reason.hold(snapshot, row.name());
+                metadata.submit(new Command.HoldSnapshot(hold, false), Answer.Done.class);
+            }
+        }
+    }
+
+    private static Stream<Hold> holds(MetadataRequests metadata, VolumeId volume, Hold.Kind kind) {
+        return metadata
+                .ask(new Query.ListHolds(Optional.of(volume)), Answer.Holds.class)
                 .holds()
                 .stream()
-                .noneMatch(placed -> placed.id().equals(hold.id().toString()))) {
-            metadata.submit(new Command.HoldSnapshot(hold, false), Answer.Done.class);
-        }
+                .filter(hold -> hold.kind() == kind);
     }
 }

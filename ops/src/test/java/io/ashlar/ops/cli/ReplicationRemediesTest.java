@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Command;
@@ -8,6 +9,7 @@ import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
@@ -191,15 +193,24 @@ class ReplicationRemediesTest extends Remedies {
     @Covers(problems = ProblemKind.POINT_KEPT)
     void aKeptPointStaysUntilItIsReleased() {
         connect();
-        ashlar("snapshot create db@point-1");
-        site.accept(
-                new Command.HoldSnapshot(
-                        KeptPoint.LOST_WRITES.hold(
-                                site.view("db").snapshots().getFirst().key(), "shop"),
-                        false));
+        create("log", 3);
+        keep("db", "point-1", KeptPoint.LOST_WRITES);
+        keep("log", "point-1", KeptPoint.LOST_WRITES);
+        keep("log", "point-3", KeptPoint.LOST_WRITES);
+        keep("db", "point-3", KeptPoint.LOST_BLOCKS);
         site.pass(Liveness.TIMEOUT.multipliedBy(2));
         assertContains(ashlar("hold list"), "active");
+        assertFalse(ashlar("status").contains("log@point-1"), "a point is listed twice");
         finding("status", "db@point-1 is kept").run("hold release").assertGone();
+        finding("status", "log@point-3 is kept").run("hold release").assertGone();
+        finding("status", "db@point-3 is kept").run("hold release").assertGone();
+        assertEquals(List.of(), site.catalog.tables().holds().rows());
+    }
+
+    private void keep(String volume, String point, KeptPoint reason) {
+        ashlar("snapshot create " + volume + "@" + point);
+        SnapshotKey snapshot = site.view(volume).snapshots().getLast().key();
+        site.accept(new Command.HoldSnapshot(reason.hold(snapshot, "shop"), false));
     }
 
     @Test

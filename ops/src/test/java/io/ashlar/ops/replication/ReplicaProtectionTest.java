@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -75,6 +77,10 @@ class ReplicaProtectionTest extends OnTwoSites {
         return replica.catalog.tables().holds().rows();
     }
 
+    private void releaseHolds() {
+        holds().forEach(hold -> replica.accept(new Command.ReleaseHold(hold.id())));
+    }
+
     private void move() {
         primary.changeRole(RoleChange.DEMOTE);
         replica.changeRole(RoleChange.PROMOTE);
@@ -86,9 +92,11 @@ class ReplicaProtectionTest extends OnTwoSites {
         loss.run();
         replicateFourPoints();
         assertTrue(replica.snapshots().containsAll(point), "the point has expired");
-        assertEquals(1, holds().size());
+        assertEquals(
+                point.stream().map(SnapshotRow::key).toList(),
+                holds().stream().map(HoldRow::snapshot).toList());
 
-        replica.accept(new Command.ReleaseHold(holds().getFirst().id()));
+        releaseHolds();
         replicateFourPoints();
         assertTrue(Collections.disjoint(replica.snapshots(), point));
         assertEquals(List.of(), holds());
@@ -100,14 +108,57 @@ class ReplicaProtectionTest extends OnTwoSites {
     }
 
     @Test
-    void theHoldKeepsEverySnapshotOfThePointAfterAPromotion() {
+    void aRunnerThatFailsBetweenTwoHoldsPlacesTheRestLater() {
+        assertKeepsThePointBefore(() -> {
+            log(primary).overrideWithZeros();
+            replica.afterCommand =
+                    () -> {
+                        if (!holds().isEmpty()) {
+                            replica.afterCommand = () -> {};
+                            throw new StorageException(ErrorCode.IO, "the reply was lost");
+                        }
+                    };
+            assertFails("the reply was lost", this::cycle);
+        });
+    }
+
+    @Test
+    void aPointStaysThatLacksAnAddedVolume() {
+        assertKeepsThePointBefore(() -> {
+            log(primary).overrideWithZeros();
+            primary.add("mail");
+            assertEquals("", replica.discover(primary.served()));
+        });
+    }
+
+    /** A planned promotion does that with older peers, and so does an override at the replica. */
+    @Test
+    void everySnapshotOfAKeptPointStaysWhenItsGroupDropsThePoint() {
+        List<SnapshotRow> point = replica.snapshots();
+        log(primary).overrideWithZeros();
+        cycle();
+        ReplicationRow row = replica.group();
+        ReplicationState newestOnly =
+                row.state().withPoints(List.of(row.state().points().getLast()));
+        replica.accept(
+                new Command.AdvanceReplication(
+                        row.name(), row.id(), row.step(), newestOnly, row.status()));
+
+        assertEquals(newestOnly, replica.state());
+        assertTrue(replica.snapshots().containsAll(point), "a snapshot was deleted");
+    }
+
+    @Test
+    void aKeptPointOutlivesAPromotionAndItsFirstVolume() {
         String point = replica.snapshots().getLast().name();
         Command delete = new Command.DeleteSnapshot(log(replica).row().name(), point);
         log(primary).overrideWithZeros();
         move();
+        replica.accept(new Command.DeleteReplication(ModelSite.GROUP, false));
+        replica.accept(new Command.DeleteVolume("data", /* force= */ true, /* snapshots= */ true));
         assertFails("before the primary was overridden", () -> replica.accept(delete));
 
-        replica.accept(new Command.ReleaseHold(holds().getFirst().id()));
+        releaseHolds();
         replica.accept(delete);
     }
 

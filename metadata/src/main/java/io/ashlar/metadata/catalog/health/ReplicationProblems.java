@@ -6,18 +6,20 @@ import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;
-import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes the replication groups and remotes that would not protect their volumes now. */
 public final class ReplicationProblems {
@@ -49,16 +51,7 @@ public final class ReplicationProblems {
                 .filter(row -> !row.state().role().offers() && !data.lost(row).isEmpty())
                 .limit(MAX_LISTED)
                 .forEach(row -> problems.add(damaged(row)));
-        tables.holds().rows().stream()
-                .filter(KeptPoint::isReasonFor)
-                .flatMap(hold ->
-                        tables
-                                .snapshots()
-                                .get(hold.snapshot())
-                                .map(snapshot -> kept(tables, hold, snapshot))
-                                .stream())
-                .limit(MAX_LISTED)
-                .forEach(problems::add);
+        keptPoints(tables).limit(MAX_LISTED).forEach(problems::add);
         Set<String> missing =
                 groups.stream()
                         .map(ReplicationRow::remote)
@@ -108,8 +101,22 @@ public final class ReplicationProblems {
                                                 .formatted(row.remote())));
     }
 
-    private static Problem kept(TablesView tables, HoldRow hold, SnapshotRow snapshot) {
-        String name = Views.name(tables, snapshot.volume()) + "@" + snapshot.name();
+    private static Stream<Problem> keptPoints(TablesView tables) {
+        Map<String, Problem> points = new LinkedHashMap<>();
+        for (HoldRow hold : tables.holds().rows()) {
+            if (KeptPoint.isReasonFor(hold)) {
+                tables.snapshots()
+                        .get(hold.snapshot())
+                        .map(row -> Views.name(tables, row.volume()) + "@" + row.name())
+                        .ifPresent(name ->
+                                points.computeIfAbsent(
+                                        KeptPoint.keyOf(hold.id(), name), _ -> kept(hold, name)));
+            }
+        }
+        return points.values().stream();
+    }
+
+    private static Problem kept(HoldRow hold, String name) {
         return ProblemKind.POINT_KEPT.of(
                 name,
                 "%s is kept by %s: copy what you need from it, and then give it up with 'ashlar hold release %s --force'"

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog.rules;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -9,10 +11,12 @@ import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +42,7 @@ public final class HoldRule {
 
     private final TablesView tables;
     private final OptionalLong nowMillis;
-    private @Nullable List<HoldRow> placed;
+    private @Nullable Map<SnapshotKey, List<HoldRow>> placed;
 
     private HoldRule(TablesView tables, OptionalLong nowMillis) {
         this.tables = tables;
@@ -84,22 +88,30 @@ public final class HoldRule {
         };
     }
 
-    /** Lists the holds on the snapshots of one volume, or of all. */
+    /** Lists the holds of one volume, or of all. A truncated list keeps those that have an id. */
     public List<Hold> list(Optional<VolumeId> volume) {
-        return volume
-                .map(id -> Views.snapshots(tables, id))
-                .orElseGet(() -> tables.snapshots().rows())
-                .stream()
-                .flatMap(snapshot -> on(snapshot).stream())
-                .limit(MAX_HOLDS)
-                .toList();
+        List<SnapshotRow> snapshots =
+                volume.map(id -> Views.snapshots(tables, id))
+                        .orElseGet(() -> tables.snapshots().rows());
+        int room = MAX_HOLDS - snapshots.stream().mapToInt(row -> placedOn(row).size()).sum();
+        List<Hold> listed = new ArrayList<>();
+        for (SnapshotRow snapshot : snapshots) {
+            if (room > 0 || !placedOn(snapshot).isEmpty()) {
+                for (Hold hold : on(snapshot)) {
+                    if (hold.kind() == Hold.Kind.PROCESS || room-- > 0) {
+                        listed.add(hold);
+                    }
+                }
+            }
+        }
+        return listed;
     }
 
-    private List<HoldRow> placed() {
+    private List<HoldRow> placedOn(SnapshotRow snapshot) {
         if (placed == null) {
-            placed = tables.holds().rows();
+            placed = tables.holds().rows().stream().collect(groupingBy(HoldRow::snapshot));
         }
-        return placed;
+        return placed.getOrDefault(snapshot.key(), List.of());
     }
 
     private List<Hold> on(SnapshotRow snapshot) {
@@ -125,23 +137,11 @@ public final class HoldRule {
                                         "",
                                         "replication group " + row.name(),
                                         true)));
-        // After a promotion, no group holds the other snapshots of a kept point. Events are applied
-        // without a clock, and must have the same result on older peers.
-        boolean wholePoint =
-                nowMillis.isPresent() && ReplicationRule.holding(tables, snapshot).isEmpty();
-        for (HoldRow row : placed()) {
-            if (row.snapshot().equals(snapshot.key())
-                    || (wholePoint && KeptPoint.covers(row, snapshot))) {
-                holds.add(
-                        new Hold(
-                                name,
-                                Hold.Kind.PROCESS,
-                                row.id().toString(),
-                                row.owner(),
-                                nowMillis.stream()
-                                        .anyMatch(now ->
-                                                row.active(now) || KeptPoint.isReasonFor(row))));
-            }
+        for (HoldRow row : placedOn(snapshot)) {
+            boolean active =
+                    nowMillis.stream()
+                            .anyMatch(now -> row.active(now) || KeptPoint.isReasonFor(row));
+            holds.add(new Hold(name, Hold.Kind.PROCESS, row.id().toString(), row.owner(), active));
         }
         if (!snapshot.deleted() && JobRule.owns(tables, snapshot)) {
             holds.add(
