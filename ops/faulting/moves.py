@@ -5,9 +5,13 @@ import json
 import random
 import shutil
 import subprocess
+from collections.abc import Callable
+from typing import Any
 
 from cluster import run, until
 from scenarios import scenario
+from trial import Trial
+from watching import watching
 
 FOUR_SERVERS = ("--device-bytes", 4 << 30, "--servers", 4)
 MOVE_LIMIT_SECONDS = 180
@@ -55,20 +59,28 @@ def holder(trial, kept):
 
 
 def devices(trial, server):
-    listed = json.loads(trial.cluster.ashlar("-o", "json", "server", "list"))["servers"]
-    return {d["id"]: d["mirrors"] for s in listed if s["name"] == server for d in s["devices"]}
+    return mirror_counts(json.loads(trial.cluster.ashlar("-o", "json", "server", "list")), server)
 
 
-def await_moved(trial, server, old):
-    """Until those devices have no mirrors, and every volume has as many in sync as it should."""
-    def moved():
-        # Each look starts a JVM, which takes its time from the cluster: mostly one is enough.
-        status = json.loads(trial.cluster.ashlar("-o", "json", "status"))
-        if status["extentsBelowPolicy"] or status["extentsMoving"]:
+def mirror_counts(report: dict[str, Any], server: str) -> dict[str, int]:
+    return {d["id"]: d["mirrors"] for s in report["servers"] if s["name"] == server for d in s["devices"]}
+
+
+def watch_moves(trial: Trial, server: str) -> Callable[[], object]:
+    """Returns a function that waits until the server's present devices have no mirrors, and every
+    volume has as many in sync as it should."""
+    reports = trial.cleanup.enter_context(
+        watching(trial.cluster.env["metadata"], trial.directory / "console.log"))
+    old = mirror_counts(reports()["servers"], server)
+
+    def moved() -> bool:
+        seen = reports()
+        if seen["status"]["extentsBelowPolicy"] or seen["status"]["extentsMoving"]:
             return False
-        now = devices(trial, server)
+        now = mirror_counts(seen["servers"], server)
         return not any(now.get(device) for device in old)
-    until(f"the mirrors of {server} are elsewhere, and in sync", moved, MOVE_LIMIT_SECONDS, pause=0.5)
+    return lambda: until(f"the mirrors of {server} are elsewhere, and in sync", moved,
+                         MOVE_LIMIT_SECONDS, pause=0.5)
 
 
 def repair_after(trial, seconds):
@@ -94,14 +106,14 @@ def come_back_empty(trial, server):
 
 def drain(trial, server, kept):
     """Empties a server, kills it, erases it; it comes back and is in use again."""
-    old = devices(trial, server)
+    await_moved = watch_moves(trial, server)
     moving = [volume for volume in (trial.volume, kept.name)
               if server in trial.cluster.holders(volume)]
     trial.expect(moving, f"{server} has mirrors")
 
     def empty():
         trial.cluster.ashlar("server", "drain", server)
-        await_moved(trial, server, old)
+        await_moved()
         trial.timing("empty after the order to drain", COPY_SECONDS)
         for volume in moving:
             trial.expect_moved_within_redundancy(volume)
@@ -139,11 +151,11 @@ def server_lost(trial):
     kept, grace = Kept(trial), 3 if trial.quick else 10
     lost, next_lost = holder(trial, kept), trial.coordinator()
     repair_after(trial, grace)
-    old = devices(trial, lost)
+    await_moved = watch_moves(trial, lost)
 
     def lose_both():
         kill_for_good(trial, lost)
-        await_moved(trial, lost, old)
+        await_moved()
         trial.timing("redundant again after the first loss", grace + COPY_SECONDS)
         repair_after(trial, NEVER_SECONDS)
         trial.cluster.kill(next_lost)
@@ -163,10 +175,10 @@ def repair_leader_killed(trial):
     grace = 10 if trial.quick else 30
     lost, leader = trial.mirror(), trial.cluster.leader()
     repair_after(trial, grace)
-    old = devices(trial, lost)
+    await_moved = watch_moves(trial, lost)
     trial.strike(lambda: kill_for_good(trial, lost), watch=grace * 0.8)
     trial.cluster.kill(leader)
-    await_moved(trial, lost, old)
+    await_moved()
     trial.timing("redundant again: the next leader goes on counting", grace + COPY_SECONDS)
     repair_after(trial, NEVER_SECONDS)
     trial.cluster.restart(leader)
@@ -178,12 +190,12 @@ def disk_replaced(trial):
     """kill -9 of a mirror's server, which comes back with an empty disk"""
     kept, grace = Kept(trial), 3 if trial.quick else 10
     server = trial.mirror()
-    old = devices(trial, server)
+    await_moved = watch_moves(trial, server)
     repair_after(trial, grace)
     trial.strike(lambda: kill_for_good(trial, server), watch=2)
     trial.cluster.restart(server)
     trial.begin_timing()
-    await_moved(trial, server, old)
+    await_moved()
     trial.timing("redundant again after its return", grace + COPY_SECONDS)
     repair_after(trial, NEVER_SECONDS)
     kept.check(server)

@@ -1,5 +1,6 @@
 """One scenario, run: load, strike, watch, mend, and what the clients' histories say of it."""
 
+import contextlib
 import datetime
 import gzip
 import json
@@ -31,6 +32,7 @@ class Trial:
         self.timings = []
         self.more = {}
         self.loads = []
+        self.cleanup = contextlib.ExitStack()
         self.compared = [self.volume]
 
     def long(self, seconds):
@@ -272,6 +274,7 @@ class Trial:
             self.client("checker", "--once", "--read").end()
             return self.result(mended)
         finally:
+            self.cleanup.close()
             for load in self.loads:
                 load.kill()
 
