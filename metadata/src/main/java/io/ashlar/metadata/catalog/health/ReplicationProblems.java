@@ -51,7 +51,7 @@ public final class ReplicationProblems {
                 .filter(row -> !row.state().role().offers() && !data.lost(row).isEmpty())
                 .limit(MAX_LISTED)
                 .forEach(row -> problems.add(damaged(row)));
-        keptPoints(tables).limit(MAX_LISTED).forEach(problems::add);
+        keptPoints(tables).forEach(problems::add);
         Set<String> missing =
                 groups.stream()
                         .map(ReplicationRow::remote)
@@ -104,7 +104,7 @@ public final class ReplicationProblems {
     private static Stream<Problem> keptPoints(TablesView tables) {
         Map<String, Problem> points = new LinkedHashMap<>();
         for (HoldRow hold : tables.holds().rows()) {
-            if (KeptPoint.isReasonFor(hold)) {
+            if (points.size() < MAX_LISTED && KeptPoint.isReasonFor(hold)) {
                 tables.snapshots()
                         .get(hold.snapshot())
                         .map(row -> Views.name(tables, row.volume()) + "@" + row.name())
