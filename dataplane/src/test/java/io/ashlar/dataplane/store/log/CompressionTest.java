@@ -245,6 +245,21 @@ class CompressionTest {
     }
 
     @Test
+    void aCopyInPartsOfPagesWaitsForCompression() throws IOException {
+        int pages = fill(page -> Samples.compressible(page, PAGE)) - 4;
+        BenchDevice target = formatted(new ForgetfulDisk(), 64);
+        BlockSet stale = TestValues.blocks(Samples.range(0, pages * PAGE));
+        target.append(Samples.M1, new JournalRecord.ResyncStart(new Position(1, seq), stale));
+        for (int first = 0; first < pages * PAGE; first += 64) {
+            BlockSet part = TestValues.blocks(Samples.range(first, 64));
+            PageImage image = device.image(Samples.M1, first / PAGE, part.mask(first / PAGE));
+            target.append(Samples.M1, new JournalRecord.CopyPage(image));
+        }
+        device = target;
+        assertContent(pages);
+    }
+
+    @Test
     void shortLongAndOfflineReadsDecompress(@TempDir Path directory) {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, new ByteSize(64L * MIB));
         Payload data = Samples.compressible(1, PAGE);
@@ -293,15 +308,18 @@ class CompressionTest {
         assertEquals(measured, liveBytes());
     }
 
-    @Test
-    void textAfterRandomDataWaitsForCompression() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 64, PAGE})
+    void textAfterRandomDataWaitsForCompression(int blocksPerWrite) {
         int usable = (int) (device.roomBytes() / MIB);
         for (int page = 0; page < usable * 11 / 10; page++) {
-            write(
-                    page * PAGE,
+            Payload data =
                     page < usable / 2
                             ? Samples.payload(page, PAGE)
-                            : Samples.compressible(page, PAGE));
+                            : Samples.compressible(page, PAGE);
+            for (int first = 0; first < PAGE; first += blocksPerWrite) {
+                write(page * PAGE + first, data.slice(first, blocksPerWrite));
+            }
             assertTrue(device.roomBytes() > (long) usable * MIB / 16, "page " + page);
         }
     }

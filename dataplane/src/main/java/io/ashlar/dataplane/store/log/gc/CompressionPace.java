@@ -79,9 +79,14 @@ final class CompressionPace {
         copiedBytes = 0;
     }
 
-    /** Cancels the backlog, because nothing can be compressed now. */
+    /**
+     * Releases the waiting writes, because nothing can be compressed now. A backlog below the limit
+     * stays, or small writes between two passes would never add up to it.
+     */
     void cancelBacklog() {
-        backlogBytes = 0;
+        if (throttled) {
+            backlogBytes = 0;
+        }
     }
 
     /** Returns whether the device works through a limited amount of plain data at full speed. */
