@@ -244,19 +244,21 @@ class CompressionTest {
         assertContent(pages);
     }
 
-    @Test
-    void aCopyInPartsOfPagesWaitsForCompression() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {64, PAGE})
+    void aCopyBesideAClientWaitsForCompression(int blocksPerCopy) throws IOException {
         int pages = fill(page -> Samples.compressible(page, PAGE)) - 4;
         BenchDevice target = formatted(new ForgetfulDisk(), 64);
+        target.create(Samples.M2, 2, (long) PAGES * PAGE);
         BlockSet stale = TestValues.blocks(Samples.range(0, pages * PAGE));
-        target.append(Samples.M1, new JournalRecord.ResyncStart(new Position(1, seq), stale));
-        for (int first = 0; first < pages * PAGE; first += 64) {
-            BlockSet part = TestValues.blocks(Samples.range(first, 64));
+        target.append(Samples.M2, new JournalRecord.ResyncStart(new Position(1, seq), stale));
+        for (int first = 0, writes = 0; first < pages * PAGE; first += blocksPerCopy) {
+            target.change(Samples.M1, ++writes, Samples.data(0, Samples.payload(1, 1)));
+            BlockSet part = TestValues.blocks(Samples.range(first, blocksPerCopy));
             PageImage image = device.image(Samples.M1, first / PAGE, part.mask(first / PAGE));
-            target.append(Samples.M1, new JournalRecord.CopyPage(image));
+            target.append(Samples.M2, new JournalRecord.CopyPage(image));
+            assertTrue(target.roomBytes() > 4 * MIB, "block " + first);
         }
-        device = target;
-        assertContent(pages);
     }
 
     @Test

@@ -182,6 +182,9 @@ public final class Compressor {
         for (int i = 0; i < EXAMINED_PER_STEP && task == null && busy(); i++) {
             examineNext();
         }
+        if (pace.throttles()) {
+            beginPass(); // a pass that followed a copy has skipped the earlier pages
+        }
         if (task == null && !awaitsMaps && !busy()) {
             pace.cancelBacklog();
         }
