@@ -39,6 +39,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a device whose volumes ask for compression, against a copy of the blocks' checksums. */
@@ -50,8 +51,8 @@ class CompressionTest {
     private static final int IDLE = 12;
     private static final LogOptions OPTIONS = new LogOptions(MIB, 4 * MIB, 8 * MIB, 0, 1024, 1);
 
-    private final ForgetfulDisk disk = new ForgetfulDisk();
     private final int[] expected = new int[PAGES * PAGE];
+    private ForgetfulDisk disk = new ForgetfulDisk();
     private BenchDevice device;
     private long seq;
 
@@ -61,7 +62,7 @@ class CompressionTest {
     }
 
     private static BenchDevice formatted(ForgetfulDisk disk, int mebibytes) throws IOException {
-        Samples.format(disk, (long) mebibytes * MIB, 2 * MIB);
+        Samples.format(disk, (long) mebibytes * MIB, mebibytes / 32 * MIB);
         BenchDevice device = open(disk).compressing();
         device.create(Samples.M1, 1, (long) PAGES * PAGE);
         return device;
@@ -310,9 +311,13 @@ class CompressionTest {
         assertEquals(measured, liveBytes());
     }
 
+    /** On the larger device, the cleaner often moves the page that is being compressed. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 64, PAGE})
-    void textAfterRandomDataWaitsForCompression(int blocksPerWrite) {
+    @CsvSource({"64, 1", "64, 64", "64, 256", "128, 256"})
+    void textAfterRandomDataWaitsForCompression(int mebibytes, int blocksPerWrite)
+            throws IOException {
+        disk = new ForgetfulDisk();
+        device = formatted(disk, mebibytes);
         int usable = (int) (device.roomBytes() / MIB);
         for (int page = 0; page < usable * 11 / 10; page++) {
             Payload data =

@@ -67,11 +67,11 @@ final class CompressionPace {
      * Counts a rewritten page. Its saving makes up for new data. A page that saves nothing makes up
      * for little, because the pages after it may still compress.
      */
-    void compressed(long plainBytes, long storedBytes) {
-        long saved = plainBytes - storedBytes;
+    void compressed(long plainBytes, long savedBytes) {
         allowedBytes -= plainBytes;
         copiedBytes = Math.max(0, copiedBytes - plainBytes);
-        backlogBytes = Math.max(0, backlogBytes - Math.max(saved, plainBytes / MAX_WORK_FACTOR));
+        backlogBytes =
+                Math.max(0, backlogBytes - Math.max(savedBytes, plainBytes / MAX_WORK_FACTOR));
     }
 
     /** Called when no plain page is left. */

@@ -245,9 +245,11 @@ public final class Compressor {
         } else if (fits && space.admits(RecordType.COPY, 0)) {
             long liveBefore = device.segments.liveBytes();
             long stored = ended.append(tail, appender);
-            admission.compressed(ended.mirror(), liveBefore - device.segments.liveBytes());
-            pace.compressed(ended.plainBytes(), stored);
-            gained |= stored < ended.plainBytes();
+            // Blocks that the cleaner has moved meanwhile are neither stored nor saved.
+            long saved = liveBefore - device.segments.liveBytes();
+            admission.compressed(ended.mirror(), saved);
+            pace.compressed(ended.plainBytes(), saved);
+            gained |= saved > 0;
             return stored;
         } else {
             pausedSeconds = 1;

@@ -27,7 +27,7 @@ class CompressionPaceTest {
         pace.arrived(1 << 20, false, 0.86);
         for (int page = 0; page < 16; page++) {
             assertTrue(pace.throttles());
-            pace.compressed(1 << 20, 1 << 20);
+            pace.compressed(1 << 20, 0);
         }
         assertFalse(pace.throttles());
     }
@@ -36,9 +36,9 @@ class CompressionPaceTest {
     void asMuchAsWasCopiedIsCompressedAtFullSpeed() {
         pace.arrived(1 << 30, true, 0.5);
         assertFalse(pace.throttles());
-        pace.compressed(1 << 29, 0);
+        pace.compressed(1 << 29, 1 << 29);
         assertTrue(pace.mayWork(0.5));
-        pace.compressed(1 << 29, 0);
+        pace.compressed(1 << 29, 1 << 29);
         assertFalse(pace.mayWork(0.5));
     }
 }
