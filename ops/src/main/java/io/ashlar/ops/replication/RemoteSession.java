@@ -112,6 +112,24 @@ final class RemoteSession implements AutoCloseable {
         discovery = Optional.of(Attempt.start("offers-" + remote.name(), work));
     }
 
+    /**
+     * Whether a group must not wait for its period. Roles can change and change back between two
+     * polls, so an unfinished promotion or rejoin is recognized by the state alone.
+     *
+     * @param began the group when its last cycle began
+     */
+    static boolean needsCycleNow(ReplicationRow began, ReplicationRow row) {
+        ReplicationState state = row.state();
+        boolean changingRole =
+                state.role() == GroupRole.PROMOTING
+                        || (state.role() == GroupRole.REPLICA
+                                && state.content() == ReplicationState.Content.OWN);
+        return state.role() != began.state().role()
+                || !row.settings().equals(began.settings())
+                || !row.status().peerRole().equals(began.status().peerRole())
+                || (changingRole && row.status().failure().isEmpty());
+    }
+
     /** The cycles of one group, of which one runs at a time. */
     private final class Cycles {
         private final Backoff retry = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(15));
@@ -143,10 +161,7 @@ final class RemoteSession implements AutoCloseable {
 
         private boolean isDue(ReplicationRow row, long nowMillis) {
             ReplicationState state = row.state();
-            if (state.role() != began.state().role()
-                    || !row.settings().equals(began.settings())
-                    || !row.status().peerRole().equals(began.status().peerRole())
-                    || (state.role() == GroupRole.PROMOTING && row.status().failure().isEmpty())) {
+            if (needsCycleNow(began, row)) {
                 return true;
             }
             if (!failure.isEmpty()) {

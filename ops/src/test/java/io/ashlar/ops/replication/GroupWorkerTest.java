@@ -20,6 +20,7 @@ import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.PointTransfer;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
+import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.metadata.table.MemoryTables;
@@ -302,6 +303,19 @@ class GroupWorkerTest extends OnTwoSites {
 
         assertEquals(GroupRole.PRIMARY, replica.state().role());
         assertFalse(replica.group().isSplit());
+    }
+
+    @Test
+    void aRejoinStartsACycleAlthoughTheRunnerMissedThePromotion() {
+        replicate();
+        ReplicationRow began = replica.group();
+        replica.changeRole(RoleChange.FORCE_PROMOTE);
+        cycle(replica, primary);
+        replica.changeRole(RoleChange.REJOIN);
+
+        assertTrue(RemoteSession.needsCycleNow(began, replica.group()));
+        cycle(replica, primary);
+        assertFalse(RemoteSession.needsCycleNow(began, replica.group()));
     }
 
     @Test
