@@ -45,13 +45,12 @@ final class RatisSettings {
         return p;
     }
 
-    /** Lets a test fill the log and the caches in seconds, so that further growth is a leak. */
+    /** Lets a test fill the log in seconds, so that further growth is a leak. */
     private static void shortHistory(RaftProperties p) {
         RaftServerConfigKeys.Log.setSegmentSizeMax(p, SizeInBytes.valueOf("32KB"));
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(p, 1000);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, 0);
         RaftServerConfigKeys.Log.setPurgeGap(p, 1);
-        RaftServerConfigKeys.RetryCache.setExpiryTime(p, millis(1000));
     }
 
     private static void elections(RaftProperties p) {

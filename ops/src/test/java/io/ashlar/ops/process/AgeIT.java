@@ -71,7 +71,7 @@ class AgeIT {
                     "--peers=1",
                     "--servers=1",
                     "-Dashlar.raft.short-history=true",
-                    "-Dashlar.timeout.request-ids=2s",
+                    "-Dashlar.timeout.request-ids=20s",
                     "-Dashlar.timeout.volume-rows=1s",
                     "-Dashlar.timeout.volume-metrics=1s",
                     "-Dashlar.timeout.volume-settings=5s");
@@ -257,6 +257,10 @@ class AgeIT {
                 LIMIT,
                 this::rows,
                 rows -> !rows.containsKey(TableRow.Request.class.getSimpleName()));
+        // The replies in Ratis' retry cache have expired too, but only a command removes them.
+        for (int i = 0; i < 100; i++) {
+            cluster.metadata().submit(new Command.DeleteVolume("absent", true, true));
+        }
         Await.until(
                 "the server has dropped all volumes and mirrors",
                 LIMIT,
