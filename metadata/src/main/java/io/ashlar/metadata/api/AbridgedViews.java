@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -63,17 +64,21 @@ public final class AbridgedViews {
         if (!row.isAbridged()) {
             return row;
         }
+        return reread(row, metadata)
+                .filter(row::sameAs)
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "snapshot '" + row.name() + "' was deleted meanwhile"));
+    }
+
+    /** Reads a snapshot's current row, with all its points and without its volume's other rows. */
+    public static Optional<SnapshotRow> reread(SnapshotRow row, Function<Query, Answer> metadata) {
         Answer answer = metadata.apply(new Query.ReadSnapshot(row.volume(), row.id()));
         List<SnapshotRow> found =
                 answer instanceof Answer.Volume ofEarlierRelease
                         ? ofEarlierRelease.view().snapshots()
                         : Rejections.expect(answer, Answer.Snapshots.class).snapshots();
-        return found.stream()
-                .filter(row::sameAs)
-                .findAny()
-                .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.NOT_FOUND,
-                                "snapshot '" + row.name() + "' was deleted meanwhile"));
+        return found.stream().filter(other -> other.id().equals(row.id())).findAny();
     }
 }

@@ -117,7 +117,7 @@ class IdempotencyTest {
 
     @Test
     void aFailedRequestKeepsTheSnapshotThatItsRepetitionMayHaveReported() {
-        api.cluster.on(Query.ReadVolume.class).times(1).loseRequest();
+        api.cluster.on(Query.ReadSnapshot.class).times(1).loseRequest();
 
         keyed.send("POST /v1/volumes/db/snapshots {'name':'new'}")
                 .expectProblem(503, "UNAVAILABLE", "with its key");

@@ -50,7 +50,8 @@ class SnapshotCliTest extends CommandRunner {
     void twoVolumes() {
         connectTo(client);
         client.on(Command.class).before(_ -> heartbeat());
-        client.on(Query.ReadVolume.class).before(this::coordinate);
+        client.on(Query.ReadVolume.class).before(query -> coordinate(query.volume()));
+        client.on(Query.ReadSnapshot.class).before(query -> coordinate(query.volume()));
         catalog.register(1, "server-1", "zone", device(1, "/disk", 1L << 40));
         for (String volume : List.of("data", "log")) {
             succeeds("volume create " + volume + " --size 2GiB --mirrors 1");
@@ -65,10 +66,10 @@ class SnapshotCliTest extends CommandRunner {
     }
 
     /** Runs the simulated coordinators before each query. */
-    private void coordinate(Query.ReadVolume query) {
-        if (catalog.ask(query) instanceof Answer.Volume shown
+    private void coordinate(VolumeId volume) {
+        if (catalog.ask(new Query.ReadVolume(volume)) instanceof Answer.Volume shown
                 && !dead.contains(shown.view().volume().name())) {
-            VolumeView view = serve(query.volume());
+            VolumeView view = serve(volume);
             for (SnapshotRow row : view.snapshots()) {
                 if (row.group().isPresent()) {
                     takeTogether(row.group().get().first());

@@ -139,7 +139,9 @@ public final class RequestBatcher<T> {
     public static boolean accepts(Ask ask) {
         return switch (ask) {
             case Ask.Of(Query query) ->
-                    query instanceof Query.ShowVolume || query instanceof Query.ReadVolume;
+                    query instanceof Query.ShowVolume
+                            || query instanceof Query.ReadVolume
+                            || query instanceof Query.ReadSnapshot;
             case Ask.Decide(Command command) -> accepts(command);
             case Ask.Locate(), Ask.Abilities() -> false;
         };

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.AbridgedViews;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -161,16 +162,11 @@ public final class SnapshotCreation {
     private SnapshotRow awaitTaken(List<SnapshotName> names, SnapshotName name, SnapshotRow planned)
             throws AbortedException {
         while (true) {
-            VolumeView view =
-                    Answers.expect(
-                                    metadata.ask(new Query.ReadVolume(planned.volume())),
-                                    Answer.Volume.class)
-                            .view();
             Optional<SnapshotRow> found =
-                    view.namedSnapshots().stream()
-                            .filter(row -> row.id().equals(planned.id()))
-                            .findFirst();
+                    AbridgedViews.reread(planned, metadata::ask).filter(row -> !row.deleted());
             if (found.isEmpty()) {
+                var _ = volumeOf(planned); // throws if the whole volume was deleted
+
                 throw new AbortedException(abortReason(names, name));
             }
             SnapshotRow now = found.get();
@@ -181,9 +177,16 @@ public final class SnapshotCreation {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "snapshot '%s' was not taken within %d s: %s"
-                                .formatted(name, timeout.toSeconds(), likelyCause(view, now)));
+                                .formatted(
+                                        name,
+                                        timeout.toSeconds(),
+                                        likelyCause(volumeOf(now), now)));
             }
         }
+    }
+
+    private VolumeView volumeOf(SnapshotRow snapshot) {
+        return Answers.volume(metadata.ask(new Query.ReadVolume(snapshot.volume())));
     }
 
     /**
