@@ -42,6 +42,7 @@ public final class Store implements AutoCloseable {
     private static final byte[] FIRST_INDEXED_KEY = Keys.text("indexed");
 
     private final Database database;
+    private final StoredTables.Caches caches = new StoredTables.Caches();
 
     // Replaced under this store's lock, together with the write that invalidates them.
     private CachedTable<ServerId, ServerRow> servers = new CachedTable<>();
@@ -117,6 +118,7 @@ public final class Store implements AutoCloseable {
             view =
                     new StoredTables(
                             bytes,
+                            caches,
                             servers.over(new StoredTable<>(Schema.SERVERS, bytes)),
                             devices.over(new StoredTable<>(Schema.DEVICES, bytes)));
         }
@@ -128,7 +130,7 @@ public final class Store implements AutoCloseable {
     /** Applies the changes of one log entry. Its rows and its index are written atomically. */
     public <T> T apply(Applied entry, Function<Tables, T> change) {
         try (BatchBytes bytes = new BatchBytes(database)) {
-            T result = change.apply(new StoredTables(bytes));
+            T result = change.apply(new StoredTables(bytes, caches));
             byte[] applied =
                     ByteBuffer.allocate(2 * Long.BYTES)
                             .putLong(entry.term())

@@ -12,15 +12,26 @@ import java.util.function.BiConsumer;
  * Presents one table of the key-value storage with typed keys and rows, by encoding and decoding
  * them.
  */
-record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V> {
+record StoredTable<K, V>(Column<K, V> column, Bytes bytes, Optional<DecodedRows<K, V>> decoded)
+        implements Table<K, V> {
 
     StoredTable(TableSpec<K, V> spec, Bytes bytes) {
-        this(new Column<>(spec), bytes);
+        this(new Column<>(spec), bytes, Optional.empty());
+    }
+
+    StoredTable(TableSpec<K, V> spec, Bytes bytes, DecodedRows<K, V> decoded) {
+        this(new Column<>(spec), bytes, Optional.of(decoded));
+    }
+
+    private V row(K key, byte[] stored) {
+        return decoded.isPresent()
+                ? decoded.get().decode(key, stored, column::row)
+                : column.row(stored);
     }
 
     @Override
     public Optional<V> get(K key) {
-        return bytes.get(column.number(), column.keyBytes(key)).map(column::row);
+        return bytes.get(column.number(), column.keyBytes(key)).map(stored -> row(key, stored));
     }
 
     @Override
@@ -39,8 +50,9 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
                 column.number(),
                 from,
                 until,
-                (key, row) -> {
-                    visitor.accept(column.key(key), column.row(row));
+                (keyBytes, stored) -> {
+                    K key = column.key(keyBytes);
+                    visitor.accept(key, row(key, stored));
                     return true;
                 });
     }
@@ -53,8 +65,9 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
                     column.number(),
                     column.keyBytes(first),
                     Optional.of(Keys.after(column.keyBytes(last))),
-                    (key, row) -> {
-                        page.add(Map.entry(column.key(key), column.row(row)));
+                    (keyBytes, stored) -> {
+                        K key = column.key(keyBytes);
+                        page.add(Map.entry(key, row(key, stored)));
                         return page.size() < most;
                     });
         }
@@ -76,6 +89,7 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V
 
     @Override
     public void remove(K key) {
+        decoded.ifPresent(rows -> rows.evict(key));
         bytes.remove(column.number(), column.keyBytes(key));
     }
 }

@@ -1,12 +1,16 @@
 package io.ashlar.metadata.store;
 
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Tally;
 import io.ashlar.metadata.table.DeclaredTables;
 import io.ashlar.metadata.table.Schema;
@@ -21,27 +25,42 @@ final class StoredTables extends DeclaredTables {
     private static final byte[] NEWS = Keys.text("news");
     private static final byte[] TALLY = Keys.text("tally");
 
-    /** The names of the tables whose rows one log entry or query reads repeatedly. */
+    /** The tables, besides the extents, whose rows one log entry or query reads repeatedly. */
     private static final Set<String> CACHED =
             Set.of(
                     Schema.SERVERS.name(),
                     Schema.DEVICES.name(),
                     Schema.VOLUMES.name(),
-                    Schema.EXTENTS.name(),
                     Schema.LOCATIONS.name(),
                     Schema.TOKENS.name(),
                     Schema.PREFIX_USAGE.name());
 
+    /** The caches that all reads and writes of one store share. */
+    record Caches(
+            DecodedRows<ExtentId, ExtentRow> extents,
+            DecodedRows<SnapshotKey, SnapshotRow> snapshots) {
+        Caches() {
+            this(new DecodedRows<>(), new DecodedRows<>());
+        }
+    }
+
     private final Bytes bytes;
 
-    StoredTables(Bytes bytes) {
+    StoredTables(Bytes bytes, Caches caches) {
         this.bytes = bytes;
+        use(
+                Schema.EXTENTS,
+                new RecentRows<>(new StoredTable<>(Schema.EXTENTS, bytes, caches.extents())));
+        use(Schema.SNAPSHOTS, new StoredTable<>(Schema.SNAPSHOTS, bytes, caches.snapshots()));
     }
 
     /** Uses the given tables for servers and devices, whose caches outlive this object. */
     StoredTables(
-            Bytes bytes, Table<ServerId, ServerRow> servers, Table<DeviceId, DeviceRow> devices) {
-        this(bytes);
+            Bytes bytes,
+            Caches caches,
+            Table<ServerId, ServerRow> servers,
+            Table<DeviceId, DeviceRow> devices) {
+        this(bytes, caches);
         use(Schema.SERVERS, servers);
         use(Schema.DEVICES, devices);
     }
