@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +29,16 @@ final class ResyncAdmission {
 
     private static final long MAX_PAUSE = Duration.ofMinutes(1).toNanos();
 
+    /** Thousands of extents may be queued, so their priorities are not computed at every tick. */
+    private static final long REVIEW_INTERVAL = Duration.ofMillis(250).toNanos();
+
     private final ExtentState state;
     private final CopyBudget budget;
     private final int extentPages;
     private final Map<MirrorSession, Request> resyncs = new HashMap<>();
     private @Nullable Request check;
     private long tickedAt;
+    private long sinceReviewNanos;
     private long retiringQueuedNanos;
 
     private final class Request {
@@ -148,8 +153,9 @@ final class ResyncAdmission {
                                 other -> other.getKey() != target && other.getValue().foundDamage);
     }
 
-    /** Whether a request would now have another priority or use. */
-    private boolean outdated(MirrorSession target, Request request) {
+    /** Whether a mirror's request would now have another priority or use. */
+    private boolean outdated(MirrorSession target) {
+        Request request = Objects.requireNonNull(resyncs.get(target));
         return request.priorityChanged()
                 || (request.use != Use.LISTING
                         && request.use != Use.AWAITED_COPY
@@ -220,19 +226,22 @@ final class ResyncAdmission {
         if (resyncs.isEmpty()) {
             return;
         }
-        if (resyncs.keySet().stream()
-                .anyMatch(target -> state.retiring(target) && queued(target))) {
+        sinceReviewNanos += elapsed;
+        boolean review = sinceReviewNanos >= REVIEW_INTERVAL;
+        sinceReviewNanos %= REVIEW_INTERVAL;
+        boolean retiringQueued = false;
+        for (MirrorSession target : List.copyOf(resyncs.keySet())) {
+            retiringQueued |= state.retiring(target) && queued(target);
+            if (!target.linkUp()
+                    || !state.wanted(target)
+                    || state.required(target)
+                    || (review && queued(target) && outdated(target))) {
+                release(target);
+            }
+        }
+        if (retiringQueued) {
             retiringQueuedNanos += elapsed;
         }
-        Map.copyOf(resyncs)
-                .forEach((target, request) -> {
-                    if (!target.linkUp()
-                            || !state.wanted(target)
-                            || state.required(target)
-                            || (outdated(target, request) && queued(target))) {
-                        release(target);
-                    }
-                });
     }
 
     void release(MirrorSession target) {
