@@ -78,7 +78,7 @@ final class InProcessSite implements AutoCloseable {
         peer =
                 MetadataPeer.start(
                         PeerConfig.of("m", "m@" + group.getFirst(), directory.resolve("m")));
-        metadata = new RaftMetadataClient(group, LIMIT);
+        metadata = new RaftMetadataClient(group, LIMIT).abridgingViews();
         commandClient = new FaultyClient(metadata);
         commandRequests = commandClient.on(Object.class).before(_ -> {});
         ApiSettings settings = new ApiSettings(Optional.empty(), Map.of(), Optional.empty());
@@ -112,7 +112,8 @@ final class InProcessSite implements AutoCloseable {
                         /* inlineIo= */ true,
                         ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY);
         RaftMetadataClient client =
-                RaftMetadataClient.ofServer(group, Optional.empty(), config.directory());
+                RaftMetadataClient.ofServer(group, Optional.empty(), config.directory())
+                        .abridgingViews();
         metrics.add(new Metrics());
         client.countIn(metrics.getLast());
         servers.put(
