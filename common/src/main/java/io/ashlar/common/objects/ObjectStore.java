@@ -41,6 +41,12 @@ public interface ObjectStore extends AutoCloseable {
     /** Lists the objects whose names have this prefix, sorted by name. */
     List<Entry> list(String prefix);
 
+    /** Returns any {@code most} of the {@link #directories}, or all if there are fewer. */
+    @Internal
+    default List<String> someDirectories(int most) {
+        return directories().stream().limit(most).toList();
+    }
+
     /**
      * Lists the top-level directories, sorted. These are the parts of the object names before the
      * first slash.

@@ -270,10 +270,10 @@ final class DirectoryStore implements ObjectStore {
     }
 
     private void collect(String directory, String prefix, List<Entry> entries) throws IOException {
-        for (String child : children(directory)) {
+        for (String child :
+                children(directory, name -> name.startsWith(prefix), Integer.MAX_VALUE)) {
             String name = directory + child;
-            Optional<BasicFileAttributes> found =
-                    child.startsWith(prefix) ? attributes(name) : Optional.empty();
+            Optional<BasicFileAttributes> found = attributes(name);
             if (found.isPresent() && found.get().isRegularFile()) {
                 entries.add(
                         new Entry(
@@ -289,12 +289,19 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    private List<String> children(String directory) throws IOException {
+    private List<String> children(String directory, DirectoryStream.Filter<String> wanted, int most)
+            throws IOException {
         try (DirectoryStream<Path> children = Files.newDirectoryStream(file(directory))) {
             List<String> names = new ArrayList<>();
             for (Path child : children) {
                 FileRequests.step();
-                names.add(String.valueOf(child.getFileName()));
+                String name = String.valueOf(child.getFileName());
+                if (wanted.accept(name)) {
+                    names.add(name);
+                }
+                if (names.size() == most) {
+                    break;
+                }
             }
             return names;
         } catch (NoSuchFileException | NotDirectoryException e) {
@@ -323,15 +330,20 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public List<String> directories() {
+        return someDirectories(Integer.MAX_VALUE).stream().sorted().toList();
+    }
+
+    @Override
+    public List<String> someDirectories(int most) {
         try {
-            List<String> directories = new ArrayList<>();
-            for (String child : children("")) {
-                if (!HIDDEN.matcher(child).matches()
-                        && attributes(child).filter(BasicFileAttributes::isDirectory).isPresent()) {
-                    directories.add(child);
-                }
-            }
-            return directories.stream().sorted().toList();
+            return children(
+                    "",
+                    child ->
+                            !HIDDEN.matcher(child).matches()
+                                    && attributes(child)
+                                            .filter(BasicFileAttributes::isDirectory)
+                                            .isPresent(),
+                    most);
         } catch (IOException e) {
             throw failed(e);
         }
@@ -370,7 +382,7 @@ final class DirectoryStore implements ObjectStore {
      */
     private StorageException unreadable(String name, IOException why) {
         try {
-            children("");
+            children("", _ -> true, 1);
         } catch (IOException e) {
             return failed(why);
         }

@@ -54,6 +54,11 @@ final class InterceptedStore implements ObjectStore {
     }
 
     @Override
+    public List<String> someDirectories(int most) {
+        return interceptor.read(() -> store.someDirectories(most));
+    }
+
+    @Override
     public void delete(String name) {
         change(() -> store.delete(name));
     }

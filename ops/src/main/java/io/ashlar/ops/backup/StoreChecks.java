@@ -65,9 +65,8 @@ final class StoreChecks {
     static void beforeFirstBackup(VolumeStore store) {
         new StoreMarker(store.objects(), store.key()).requireNoOther();
         if (store.key().isEmpty()) {
-            store.objects().directories().stream()
+            store.objects().someDirectories(MAX_LABELS).stream()
                     .filter(ObjectNames::isValid)
-                    .limit(MAX_LABELS)
                     .filter(other -> StoreLabel.isEncrypted(store.objects(), other))
                     .findFirst()
                     .ifPresent(_ ->

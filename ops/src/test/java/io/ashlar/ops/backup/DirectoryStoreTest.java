@@ -3,10 +3,15 @@ package io.ashlar.ops.backup;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +26,29 @@ class DirectoryStoreTest {
 
     private static List<String> names(List<ObjectStore.Entry> entries) {
         return entries.stream().map(ObjectStore.Entry::name).toList();
+    }
+
+    @Test
+    void theLookupsOfAFirstBackupDoNotVisitAllVolumes() throws IOException {
+        int volumes = 2000;
+        for (int i = 0; i < volumes; i++) {
+            Files.createDirectory(directory.resolve("volume-" + i));
+        }
+        DirectoryStore store = new DirectoryStore(directory);
+        Runnable lookups =
+                () -> {
+                    assertThrows(StorageException.class, () -> store.read("new/label"));
+                    assertEquals(2, store.someDirectories(2).size());
+                };
+        lookups.run(); // loads the classes
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        lookups.run();
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+
+        // A visited name takes more than 100 bytes.
+        assertTrue(allocated < 50L * volumes, allocated + " bytes");
     }
 
     @Test
