@@ -15,18 +15,26 @@ import java.util.Optional;
  * lease, and goes through the lease holder otherwise. Failed attempts are retried, because a dead
  * server keeps its lease until its metadata session expires. Runs on the shard's loop.
  *
- * <p>The search always ends with a result or an error within 8 s, even if no other server answers.
+ * <p>The search always ends with a result or an error within its timeout, even if no other server
+ * answers.
  */
 final class RouteSearch {
 
     /** Long enough for a dead lease holder's session to expire and for the takeover after it. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+    private static final int MIN_SECONDS = 8;
+
+    /** Less than the 20 s for which Ashlar's own NBD clients wait. */
+    private static final int MAX_SECONDS = 18;
+
+    /** A takeover fences every extent. A busy machine still manages this many in a second. */
+    private static final int EXTENTS_PER_SECOND = 100;
 
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final LeaseContext context;
     private final VolumeHost host;
     private final long publication;
+
     private final Reply<Route> reply;
     private boolean answered;
     private boolean contactingHolder;
@@ -50,13 +58,21 @@ final class RouteSearch {
         this.reply = reply;
     }
 
+    static Duration timeout(int extents) {
+        return Duration.ofSeconds(
+                Math.min(MAX_SECONDS, MIN_SECONDS + extents / EXTENTS_PER_SECOND));
+    }
+
     /**
      * Starts the search.
      *
      * @param lost the client's previous route
      */
     void begin(Optional<Route> lost) {
-        context.after(TIMEOUT, this::giveUp);
+        // A failover repeats its search, and each search reconnects to the lease holder once.
+        Duration timeout =
+                lost.isPresent() ? Duration.ofSeconds(MIN_SECONDS) : timeout(host.extents());
+        context.after(timeout, () -> giveUp(timeout));
         if (!host.serving() && context.forwarder().reaches(host.id())) {
             context.forwarder().open(host.id(), orElse((why, text) -> here()));
             return;
@@ -144,7 +160,7 @@ final class RouteSearch {
         }
     }
 
-    private void giveUp() {
+    private void giveUp(Duration timeout) {
         if (answered) {
             return;
         }
@@ -153,7 +169,7 @@ final class RouteSearch {
         failed(
                 code,
                 "volume '%s' is not served within %s s: %s"
-                        .formatted(host.name(), TIMEOUT.toSeconds(), cause));
+                        .formatted(host.name(), timeout.toSeconds(), cause));
     }
 
     private void failed(ErrorCode why, String text) {

@@ -53,6 +53,9 @@ public final class VolumeHost {
     /** The lease epoch of the row that the names are from. */
     private long namesEpoch;
 
+    /** The number of extents in that row. */
+    private int extents;
+
     /** Whether the lease is wanted only to maintain mirrors, not for clients. */
     private boolean maintenanceOnly;
 
@@ -107,12 +110,17 @@ public final class VolumeHost {
         return name;
     }
 
+    int extents() {
+        return extents;
+    }
+
     /** Ignores a row from an earlier epoch, which may have a name that was freed since. */
     void named(VolumeRow row) {
         if (row.lease().epoch() >= namesEpoch) {
             namesEpoch = row.lease().epoch();
             name = row.name();
             formerNames = row.formerNames();
+            extents = row.extents().size();
         }
     }
 
