@@ -548,9 +548,11 @@ final class DeviceCore {
                             + standing.accepted());
             return;
         }
-        mirror.row = mirror.row.with(standing);
-        durability.tableChanged();
-        durability.await(reply);
+        if (!standing.equals(mirror.row.standing())) {
+            mirror.row = mirror.row.with(standing);
+            durability.tableChanged();
+        }
+        durability.await(reply); // an equal state may not be durable yet
     }
 
     private void append(MirrorState mirror, JournalRecord record, Consumer<StoreAnswer> reply)

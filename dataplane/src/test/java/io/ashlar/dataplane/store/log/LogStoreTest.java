@@ -107,6 +107,17 @@ class LogStoreTest {
     }
 
     @Test
+    void anUnchangedStateDoesNotRewriteTheTable() throws IOException {
+        StoreRequest persist = new StoreRequest.Persist(new Standing(4, false, 99, Roster.NONE));
+        client.done(M1, persist);
+        byte[] table = Files.readAllBytes(directory.resolve("table-a"));
+
+        client.done(M1, persist);
+
+        assertArrayEquals(table, Files.readAllBytes(directory.resolve("table-a")));
+    }
+
+    @Test
     void aSeqStaysWithItsBlockOverTrimAndRestart() {
         client.done(M1, write(1, 1, 10, payload(1, 3)));
         client.done(M1, zero(1, 2, range(11, 1), true));

@@ -76,7 +76,7 @@ public record DeviceTable(
     }
 
     public byte[] encode() {
-        ByteWriter to = new ByteWriter();
+        ByteWriter to = new ByteWriter(rows.stream().mapToInt(MirrorRow::estimatedBytes).sum());
         to.text(cacheIdentity.bootId())
                 .u8(clean ? 1 : 0)
                 .u8(syncFailed ? 1 : 0)

@@ -37,6 +37,11 @@ public record MirrorRow(MirrorId id, MirrorLabel label, Standing standing, long 
         return with(new Standing(s.accepted(), true, s.maxTermNanos(), s.roster()));
     }
 
+    /** A size that usually suffices for the row and its lineage, so that a buffer need not grow. */
+    int estimatedBytes() {
+        return 192 + label.volumeName().length() + 16 * standing.roster().history().size();
+    }
+
     void encode(ByteWriter to) {
         to.u64(id.value()).u64(birth);
         to.uuid(label.cluster().value()).u64(label.volume().value()).text(label.volumeName());
