@@ -1,5 +1,6 @@
 package io.ashlar.ops.process;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -113,8 +114,15 @@ class AgeIT {
             awaitCleanUp(server);
             assertEquals(rows, rows());
 
-            young.forEach((name, before) ->
-                    awaitNoGrowth(name, Objects.requireNonNull(daemons.get(name)), before));
+            assertAll(
+                    daemons.entrySet().stream()
+                            .map(daemon ->
+                                    () ->
+                                            awaitNoGrowth(
+                                                    daemon.getKey(),
+                                                    daemon.getValue(),
+                                                    Objects.requireNonNull(
+                                                            young.get(daemon.getKey())))));
         }
     }
 
@@ -125,7 +133,9 @@ class AgeIT {
                 LIMIT,
                 () -> Footprint.of(pid).growthSince(young, Math.max(50, CYCLES / 50)),
                 List::isEmpty);
-        System.out.printf("after %s cycles: %s=%s%n", CYCLES, daemon, Footprint.of(pid));
+        Footprint old = Footprint.of(pid);
+        System.out.printf(
+                "after %s cycles: %s=%s: %s%n", CYCLES, daemon, old, old.largestGainsSince(young));
     }
 
     /**

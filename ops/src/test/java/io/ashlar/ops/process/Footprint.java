@@ -19,8 +19,9 @@ import java.util.regex.Pattern;
  *
  * @param files its open files and connections
  * @param instances the number of live objects of each class
+ * @param bytes their total size for each class
  */
-record Footprint(long heapBytes, long files, int threads, Map<String, Long> instances) {
+record Footprint(long files, int threads, Map<String, Long> instances, Map<String, Long> bytes) {
 
     private static final Pattern CLASS = Pattern.compile("(?m)^ *\\d+: +(\\d+) +(\\d+) +(\\S+)");
 
@@ -36,19 +37,19 @@ record Footprint(long heapBytes, long files, int threads, Map<String, Long> inst
                                 String.valueOf(pid),
                                 "GC.class_histogram"));
         Map<String, Long> instances = new TreeMap<>();
-        long bytes = 0;
+        Map<String, Long> bytes = new TreeMap<>();
         while (line.find()) {
             if (!line.group(3).contains("jdk.internal.vm.Filler")) { // the collector's unused space
                 instances.merge(line.group(3), Long.parseLong(line.group(1)), Long::sum);
-                bytes += Long.parseLong(line.group(2));
+                bytes.merge(line.group(3), Long.parseLong(line.group(2)), Long::sum);
             }
         }
         assertFalse(instances.isEmpty(), "jcmd printed no classes");
         return new Footprint(
-                bytes,
                 entries(pid, "fd").stream().filter(Footprint::isCounted).count(),
                 entries(pid, "task").size(),
-                instances);
+                instances,
+                bytes);
     }
 
     private static List<File> entries(long pid, String directory) {
@@ -64,6 +65,20 @@ record Footprint(long heapBytes, long files, int threads, Map<String, Long> inst
         }
     }
 
+    private long heapBytes() {
+        return bytes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns the classes that have gained the most bytes, with those gains. */
+    List<Map.Entry<String, Long>> largestGainsSince(Footprint young) {
+        Map<String, Long> gains = new TreeMap<>(bytes);
+        gains.replaceAll((name, now) -> now - young.bytes.getOrDefault(name, 0L));
+        return gains.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(12)
+                .toList();
+    }
+
     long instancesOf(String className) {
         return instances.getOrDefault(className, 0L);
     }
@@ -74,10 +89,10 @@ record Footprint(long heapBytes, long files, int threads, Map<String, Long> inst
      */
     List<String> growthSince(Footprint young, long objects) {
         List<String> grown = new ArrayList<>();
-        if (heapBytes > 1.1 * young.heapBytes
+        if (heapBytes() > 1.1 * young.heapBytes()
                 || files > 1.1 * young.files
                 || threads > 1.1 * young.threads) {
-            grown.add("from " + young + " to " + this);
+            grown.add("from " + young + " to " + this + ": " + largestGainsSince(young));
         }
         instances.forEach((name, count) -> {
             if (name.startsWith("io.ashlar.")
@@ -91,6 +106,6 @@ record Footprint(long heapBytes, long files, int threads, Map<String, Long> inst
 
     @Override
     public String toString() {
-        return "%s KiB of heap, %s files, %s threads".formatted(heapBytes >> 10, files, threads);
+        return "%s KiB of heap, %s files, %s threads".formatted(heapBytes() >> 10, files, threads);
     }
 }
