@@ -21,6 +21,7 @@ import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.raft.client.CallDeadline;
 import io.ashlar.metadata.raft.client.FailoverClientRpc;
 import io.ashlar.metadata.raft.client.HeartbeatSender;
+import io.ashlar.metadata.raft.client.RatisClients;
 import io.ashlar.metadata.raft.client.RequestBatcher;
 import io.ashlar.metadata.raft.client.RequestGate;
 import io.ashlar.metadata.raft.client.RequestGate.Kind;
@@ -28,7 +29,6 @@ import io.ashlar.metadata.raft.client.SeenLogMarks;
 import io.ashlar.metadata.raft.client.TlsDiagnosis;
 import io.ashlar.metadata.raft.protocol.ByteStreams;
 import io.ashlar.metadata.raft.protocol.ClientSettings;
-import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
@@ -42,7 +42,6 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -77,7 +76,7 @@ public final class RaftMetadataClient implements MetadataClient {
     private final RequestGate gate;
     private final Optional<SeenLogMarks> seen;
     private final FailoverClientRpc rpc;
-    private final RaftClient client;
+    private final RatisClients clients;
     private final HeartbeatSender heartbeats;
     private final RequestBatcher<Command> writes = new RequestBatcher<>(this::write);
     private final RequestBatcher<Ask> reads = new RequestBatcher<>(this::readAll);
@@ -120,14 +119,7 @@ public final class RaftMetadataClient implements MetadataClient {
                         seen);
         this.heartbeats =
                 new HeartbeatSender(tls, HeartbeatSender.TIMEOUT, this.limit::isSilent, seen);
-        this.client =
-                RaftClient.newBuilder()
-                        .setClientId(id)
-                        .setClientRpc(rpc)
-                        .setProperties(ClientSettings.properties())
-                        .setRaftGroup(Group.of(peers))
-                        .setRetryPolicy(gate)
-                        .build();
+        this.clients = new RatisClients(id, peers, rpc, gate);
     }
 
     /**
@@ -212,7 +204,7 @@ public final class RaftMetadataClient implements MetadataClient {
 
     private Answer findLeaderWith(Query.Heartbeat heartbeat) {
         Answer answer = call(heartbeat);
-        RaftPeerId leader = client.getLeaderId();
+        RaftPeerId leader = clients.leader();
         rpc.address(leader)
                 .ifPresent(peer -> heartbeats.answeredBy(peer, rpc.addressedTo(leader), heartbeat));
         return answer;
@@ -236,7 +228,8 @@ public final class RaftMetadataClient implements MetadataClient {
         Message message = request(BatchCodec.ofCommands(commands));
         while (true) {
             try {
-                RaftClientReply reply = gate.call(Kind.ORDINARY, () -> client.io().send(message));
+                RaftClientReply reply =
+                        gate.call(Kind.ORDINARY, () -> clients.next().io().send(message));
                 ByteBuffer replies = content(reply);
                 gate.answered();
                 return BatchCodec.replies(replies, commands.size());
@@ -266,7 +259,7 @@ public final class RaftMetadataClient implements MetadataClient {
     private List<Reply> readAll(List<Ask> asks) {
         Message message = request(BatchCodec.ofAsks(asks));
         Kind kind = kindOf(asks.getFirst());
-        RequestGate.Call<RaftClientReply> send = () -> client.io().sendReadOnly(message);
+        RequestGate.Call<RaftClientReply> send = () -> clients.next().io().sendReadOnly(message);
         RequestGate.Call<RaftClientReply> read =
                 kind == Kind.ORDINARY ? FailoverClientRpc.allowingSlowLeader(limit, send) : send;
         Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
@@ -290,7 +283,10 @@ public final class RaftMetadataClient implements MetadataClient {
                 LockSupport.parkNanos(backoff.next().toNanos());
             }
             try {
-                var _ = gate.call(kind, () -> client.io().sendReadOnlyNonLinearizable(LOCATE));
+                var _ =
+                        gate.call(
+                                kind,
+                                () -> clients.next().io().sendReadOnlyNonLinearizable(LOCATE));
             } catch (IOException e) {
                 throw unavailable(e);
             }
@@ -349,7 +345,7 @@ public final class RaftMetadataClient implements MetadataClient {
     public void close() {
         heartbeats.close();
         try {
-            client.close();
+            clients.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {

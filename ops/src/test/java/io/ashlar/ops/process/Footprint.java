@@ -28,6 +28,9 @@ record Footprint(long files, int threads, Map<String, Long> instances, Map<Strin
     /** Keeps the last 1,000 lines, which a daemon that logs little takes long to reach. */
     private static final String LOG_HISTORY = "io.ashlar.ops.daemon.RepeatedLines";
 
+    /** More than the bounded histories, such as that of the log, can add. */
+    private static final int MAX_COLLECTION_OBJECTS = 2000;
+
     static Footprint of(long pid) {
         Matcher line =
                 CLASS.matcher(
@@ -85,7 +88,7 @@ record Footprint(long files, int threads, Map<String, Long> instances, Map<Strin
 
     /**
      * Names the totals that have grown by over a tenth, and Ashlar's classes that have gained more
-     * than {@code objects} instances.
+     * than {@code objects} instances. A leak in a library shows in the JDK's collections.
      */
     List<String> growthSince(Footprint young, long objects) {
         List<String> grown = new ArrayList<>();
@@ -95,9 +98,9 @@ record Footprint(long files, int threads, Map<String, Long> instances, Map<Strin
             grown.add("from " + young + " to " + this + ": " + largestGainsSince(young));
         }
         instances.forEach((name, count) -> {
-            if (name.startsWith("io.ashlar.")
-                    && !name.startsWith(LOG_HISTORY)
-                    && count - young.instancesOf(name) > objects) {
+            long gained = count - young.instancesOf(name);
+            if ((name.startsWith("io.ashlar.") && !name.startsWith(LOG_HISTORY) && gained > objects)
+                    || (name.startsWith("java.util.") && gained > MAX_COLLECTION_OBJECTS)) {
                 grown.add("%s from %s to %s".formatted(name, young.instancesOf(name), count));
             }
         });

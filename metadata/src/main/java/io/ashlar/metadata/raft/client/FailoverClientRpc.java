@@ -193,8 +193,12 @@ public final class FailoverClientRpc implements RaftClientRpc {
                         new NotLeaderException(
                                 RaftGroupMemberId.valueOf(request.getServerId(), Group.ID),
                                 leader,
-                                List.copyOf(knownPeers.values())))
+                                knownPeers()))
                 .build();
+    }
+
+    List<RaftPeer> knownPeers() {
+        return List.copyOf(knownPeers.values());
     }
 
     public Optional<String> address(RaftPeerId peer) {
