@@ -66,6 +66,9 @@ public final class SettingsCache {
     /** Asks the leader, unless no device has needed a setting. Called by one thread. */
     public void poll() {
         if (unknown.isEmpty() && current.isEmpty()) {
+            if (++polls % POLLS_PER_EXPIRY == 0) {
+                previous = Map.of();
+            }
             return;
         }
         do {
