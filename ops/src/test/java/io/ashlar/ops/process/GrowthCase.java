@@ -6,6 +6,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.ops.attach.PlainClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** Two sites on which the {@link GrowthSteps} run once, and what clients do to the volume "db". */
@@ -15,6 +16,10 @@ record GrowthCase(Shape shape, InProcessSite main, InProcessSite second) {
     private static final int MIB = 1 << 20;
     private static final int WRITTEN_EXTENTS = 4;
     private static final int CHANGED_BLOCKS = 200;
+    private static final Duration SAMPLE = Duration.ofMillis(1500);
+
+    /** Compressing so little stays within what {@link GrowthCost} allows every step. */
+    private static final int LITTLE_DATA_MEBIBYTES = 8;
 
     /** The quantities that the benchmark varies. */
     record Shape(int extents, int dataMebibytes, int snapshots, int schedules) {}
@@ -106,12 +111,43 @@ record GrowthCase(Shape shape, InProcessSite main, InProcessSite second) {
         return data;
     }
 
-    /** Restarts the servers with a short pause between scrubs, and waits for two rounds. */
+    /** Waits until the servers have noticed that they must compress. */
+    void awaitCompression() {
+        long expected = GrowthCost.readWriteCounter() + (long) shape.dataMebibytes() * MIB / 2;
+        Await.until(
+                "compression starts",
+                InProcessSite.LIMIT,
+                () -> GrowthCost.readWriteCounter() > expected);
+    }
+
+    /**
+     * Runs a step. If it wrote much, this also waits for the compression that follows, which would
+     * otherwise count towards an arbitrary later step.
+     */
+    void run(GrowthSteps.Step step) {
+        long before = GrowthCost.readWriteCounter();
+        step.action().accept(this);
+        if (shape.dataMebibytes() > LITTLE_DATA_MEBIBYTES
+                && GrowthCost.readWriteCounter() - before > 4 * MIB) {
+            Await.until("background writes end", InProcessSite.LIMIT, GrowthCase::writesLittle);
+        }
+    }
+
+    /** Samples the write rate. Compression writes at least 2 MiB each second. */
+    private static boolean writesLittle() {
+        long before = GrowthCost.readWriteCounter();
+        long end = System.nanoTime() + SAMPLE.toNanos();
+        Await.until("the sample ends", InProcessSite.LIMIT, () -> System.nanoTime() - end > 0);
+        return GrowthCost.readWriteCounter() - before < MIB;
+    }
+
+    /** Restarts the servers, and waits until each has scrubbed its device once. */
     void startAndScrub() {
         long rounds = main.count("scrub.rounds"::equals);
-        var scrub = new ServerConfig.Scrub(1L << 30, Duration.ofSeconds(1));
-        main.startServer("s1", scrub);
-        main.startServer("s2", scrub);
+        for (String server : List.of("s1", "s2")) {
+            main.forgetScrubs(server);
+            main.startServer(server, new ServerConfig.Scrub(1L << 30, Duration.ofDays(1)));
+        }
         Await.until(
                 "the scrubs end",
                 InProcessSite.LIMIT,

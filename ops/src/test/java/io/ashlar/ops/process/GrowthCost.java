@@ -82,7 +82,7 @@ record GrowthCost(
                 .sum();
     }
 
-    private static long readWriteCounter() {
+    static long readWriteCounter() {
         try (Scanner counters = new Scanner(Path.of("/proc/self/io"), StandardCharsets.US_ASCII)) {
             return Long.parseLong(
                     counters.findAll("wchar: (\\d+)").findFirst().orElseThrow().group(1));

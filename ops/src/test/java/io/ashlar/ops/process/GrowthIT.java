@@ -86,8 +86,7 @@ class GrowthIT {
         System.out.println("growth: " + GrowthCost.HEADER + "  " + sites.shape());
         Map<String, GrowthCost> costs = new LinkedHashMap<>();
         for (GrowthSteps.Step step : GrowthSteps.all()) {
-            GrowthCost cost =
-                    GrowthCost.measure(sites::requests, () -> step.action().accept(sites));
+            GrowthCost cost = GrowthCost.measure(sites::requests, () -> sites.run(step));
             System.out.println("growth: " + cost.row() + "  " + step.name());
             costs.put(step.name(), cost);
         }

@@ -89,7 +89,7 @@ final class GrowthSteps {
                 command("volume label db tier=gold"),
                 command("volume protect db"),
                 command("volume unprotect db"),
-                command("volume set db --compression zstd"),
+                command("volume set db --compression zstd").then(GrowthCase::awaitCompression),
                 command("volume publish db --node node"),
                 command("volume unpublish db"));
     }

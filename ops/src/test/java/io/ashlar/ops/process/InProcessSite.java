@@ -27,6 +27,7 @@ import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.runner.Runner;
 import io.ashlar.ops.testing.FaultyClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +119,15 @@ final class InProcessSite implements AutoCloseable {
         client.countIn(metrics.getLast());
         servers.put(
                 name, new Server(StorageServer.start(config, client, metrics.getLast()), client));
+    }
+
+    /** Makes a stopped server scrub at its next start. */
+    void forgetScrubs(String name) {
+        try {
+            Files.delete(directory.resolve(name + "-device/scrub"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void stopServers() {
