@@ -20,7 +20,7 @@ import java.util.function.Function;
 /**
  * Caches the settings of the volumes on this server, except their policies. The devices ask it, and
  * {@link #poll} then asks the leader about the volumes that were unknown. While the leader cannot
- * be reached, its last answers stay in force.
+ * be reached, its last answers stay in force for the volumes that the devices ask about.
  */
 public final class SettingsCache {
 
@@ -83,6 +83,7 @@ public final class SettingsCache {
             if (answer.changes() != changes
                     || (asked.isEmpty() && ++polls % POLLS_PER_EXPIRY == 0)) {
                 changes = answer.changes();
+                polls = 0;
                 previous = current;
                 current = new ConcurrentHashMap<>();
             }

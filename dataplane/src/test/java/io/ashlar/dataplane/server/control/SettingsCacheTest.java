@@ -10,10 +10,30 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class SettingsCacheTest {
+
+    @Test
+    void aChangedSettingRestartsTheExpiryOfTheLastAnswers() {
+        VolumeId volume = new VolumeId(1);
+        AtomicLong changes = new AtomicLong();
+        SettingsCache cache =
+                new SettingsCache(
+                        ScriptedClient.NONE.answer(
+                                Query.ShowCompression.class,
+                                _ ->
+                                        new Answer.CompressedVolumes(
+                                                changes.get(), List.of(volume), List.of())));
+        var _ = cache.lookup(cache::poll).apply(volume);
+        pollFor(cache, Duration.ofMinutes(59));
+        changes.incrementAndGet();
+        pollFor(cache, Duration.ofMinutes(2));
+
+        assertNotEquals(VolumeSettings.NONE, cache.lookup(() -> {}).apply(volume));
+    }
 
     @Test
     void anIdleServerForgetsItsLastVolumesAfterTwoHours() {
@@ -27,10 +47,14 @@ class SettingsCacheTest {
         var _ = settings.apply(volume);
         assertNotEquals(VolumeSettings.NONE, settings.apply(volume));
 
-        for (long i = 0; i < Duration.ofHours(2).dividedBy(SettingsCache.INTERVAL); i++) {
-            cache.poll();
-        }
+        pollFor(cache, Duration.ofHours(2));
 
         assertEquals(VolumeSettings.NONE, cache.lookup(() -> {}).apply(volume));
+    }
+
+    private static void pollFor(SettingsCache cache, Duration time) {
+        for (long i = 0; i < time.dividedBy(SettingsCache.INTERVAL); i++) {
+            cache.poll();
+        }
     }
 }
