@@ -117,8 +117,10 @@ final class RemoteSession implements AutoCloseable {
      * polls, so an unfinished promotion or rejoin is recognized by the state alone.
      *
      * @param began the group when its last cycle began
+     * @param failed whether that cycle failed, which the row shows only if the failure could be
+     *     stored
      */
-    static boolean needsCycleNow(ReplicationRow began, ReplicationRow row) {
+    static boolean needsCycleNow(ReplicationRow began, ReplicationRow row, boolean failed) {
         ReplicationState state = row.state();
         boolean changingRole =
                 state.role() == GroupRole.PROMOTING
@@ -127,7 +129,7 @@ final class RemoteSession implements AutoCloseable {
         return state.role() != began.state().role()
                 || !row.settings().equals(began.settings())
                 || !row.status().peerRole().equals(began.status().peerRole())
-                || (changingRole && row.status().failure().isEmpty());
+                || (changingRole && !failed && row.status().failure().isEmpty());
     }
 
     /** The cycles of one group, of which one runs at a time. */
@@ -161,7 +163,7 @@ final class RemoteSession implements AutoCloseable {
 
         private boolean isDue(ReplicationRow row, long nowMillis) {
             ReplicationState state = row.state();
-            if (needsCycleNow(began, row)) {
+            if (needsCycleNow(began, row, !failure.isEmpty())) {
                 return true;
             }
             if (!failure.isEmpty()) {
