@@ -152,6 +152,32 @@ class LauncherTest {
         }
     }
 
+    /** The serial collector frees no old objects before the heap has reached its limit. */
+    @ParameterizedTest
+    @CsvSource({
+        "4096, '', Serial",
+        "16000, '', G1",
+        "16000, -Xmx256m, Serial",
+        "16000, -XX:+UseSerialGC, Serial"
+    })
+    void aLargeDefaultHeapForBackupsHasG1(String memoryMib, String options, String collector)
+            throws Exception {
+        Path launcher = installDistribution();
+        Map<String, String> environment =
+                Map.of(
+                        "ASHLAR_MEMORY_MIB",
+                        memoryMib,
+                        "ASHLAR_JAVA_OPTS",
+                        options,
+                        "ASHLAR_DAEMON_JAVA_OPTS",
+                        "");
+        for (String command : List.of("backup create", "runner", "api", "csi --backup-store a=b")) {
+            List<String> started = start(launcher, List.of(command.split(" ", -1)), environment, 0);
+            assertEquals("-XX:+Use" + collector + "GC", started.getFirst(), command);
+            assertFalse(collector.equals("G1") && started.contains("-Xmn24m"), command);
+        }
+    }
+
     /** Without C2, the JDK does not use the processor's AES instructions. */
     @ParameterizedTest
     @ValueSource(strings = {"api", "runner", "backup verify", "csi --backup-store a=b"})
