@@ -152,7 +152,17 @@ class LauncherTest {
         }
     }
 
-    /** The serial collector frees no old objects before the heap has reached its limit. */
+    /** Otherwise the kernel would kill the daemon before its first full collection. */
+@ParameterizedTest
+@CsvSource({"256, 96", "512, 256", "1280, 1024"})
+void theHeapOfADaemonThatRunsBackupsFitsItsContainer(String memoryMib, int heapMib) throws Exception {
+Path launcher = installDistribution();
+for (String daemon : List.of("runner", "api", "csi --backup-store a=b")) {
+List<String> started = start(launcher, List.of(daemon.split(" ", -1)), Map.of("ASHLAR_MEMORY_MIB", memoryMib), 0);
+assertTrue(started.contains("-Xmx" + heapMib + "m"), started::toString);
+}}
+
+/** The serial collector frees no old objects before the heap has reached its limit. */
     @ParameterizedTest
     @CsvSource({
         "4096, '', Serial",
