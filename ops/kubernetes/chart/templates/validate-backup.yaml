@@ -26,7 +26,7 @@
     {{- $values := get $.Values . }}
     {{- $limit := (($values.resources).limits).memory }}
     {{- if and $limit (lt (include "ashlar.bytes" $limit | int64) 1342177280) (not (contains "-Xmx" (toString $values.javaOptions))) }}
-      {{- fail (printf "%s.resources.limits.memory is %v, but with backup.store its heap grows to 1 GiB: allow at least 1280Mi" . $limit) }}
+      {{- fail (printf "%s.resources.limits.memory is %v, but with backup.store it needs 1 GiB of heap: allow at least 1280Mi" . $limit) }}
     {{- end }}
   {{- end }}
   {{- /* 'lookup' finds nothing in 'helm template'. */}}

@@ -153,24 +153,33 @@ class LauncherTest {
     }
 
     /** Otherwise the kernel would kill the daemon before its first full collection. */
-@ParameterizedTest
-@CsvSource({"256, 96", "512, 256", "1280, 1024"})
-void theHeapOfADaemonThatRunsBackupsFitsItsContainer(String memoryMib, int heapMib) throws Exception {
-Path launcher = installDistribution();
-for (String daemon : List.of("runner", "api", "csi --backup-store a=b")) {
-List<String> started = start(launcher, List.of(daemon.split(" ", -1)), Map.of("ASHLAR_MEMORY_MIB", memoryMib), 0);
-assertTrue(started.contains("-Xmx" + heapMib + "m"), started::toString);
-}}
+    @ParameterizedTest
+    @CsvSource({"256, '', 96", "512, '', 256", "1280, '', 1024", "256, -Xms128m, 1024"})
+    void theHeapOfADaemonThatRunsBackupsFitsItsContainer(
+            String memoryMib, String options, int heapMib) throws Exception {
+        Path launcher = installDistribution();
+        for (String daemon : List.of("runner", "api", "csi --backup-store a=b")) {
+            List<String> started =
+                    start(
+                            launcher,
+                            List.of(daemon.split(" ", -1)),
+                            Map.of("ASHLAR_MEMORY_MIB", memoryMib, "ASHLAR_JAVA_OPTS", options),
+                            0);
+            assertTrue(started.contains("-Xmx" + heapMib + "m"), started::toString);
+        }
+    }
 
-/** The serial collector frees no old objects before the heap has reached its limit. */
+    /** The serial collector frees no old objects before the heap has reached its limit. */
     @ParameterizedTest
     @CsvSource({
         "4096, '', Serial",
         "16000, '', G1",
         "16000, -Xmx256m, Serial",
+        "16000, -Xmn32m, Serial",
+        "16000, -Xmx12g, G1",
         "16000, -XX:+UseSerialGC, Serial"
     })
-    void aLargeDefaultHeapForBackupsHasG1(String memoryMib, String options, String collector)
+    void aLargeHeapForBackupsHasG1(String memoryMib, String options, String collector)
             throws Exception {
         Path launcher = installDistribution();
         Map<String, String> environment =

@@ -507,7 +507,10 @@ class ChartIT {
         String limit = "--set=api.resources.limits.memory=";
         int advised = number("limits.memory=(\\d+)Mi", notes(DRIVER, api, limit + "1.5G"));
         String launcher = Files.readString(Path.of("bin", "ashlar"));
-        int heap = Math.max(advised / 4, number(" api .* size_backups (\\d+)", launcher));
+        int heap =
+                Math.max(
+                        advised / 4,
+                        number("size_backup_daemon\\(\\) \\{\\s+size_backups (\\d+)", launcher));
         int buffers = number("\n +api\\) .*MaxDirectMemorySize=(\\d+)m", launcher);
         int rest = 256; // the whole limit of an instance without backup stores
         assertTrue(advised >= heap + buffers + rest, advised + " MiB");

@@ -50,13 +50,23 @@ record Footprint(long files, int threads, Map<String, Long> instances, Map<Strin
         assertFalse(instances.isEmpty(), "jcmd printed no classes");
         return new Footprint(
                 entries(pid, "fd").stream().filter(Footprint::isCounted).count(),
-                entries(pid, "task").size(),
+                (int) entries(pid, "task").stream().filter(Footprint::isCountedThread).count(),
                 instances,
                 bytes);
     }
 
     private static List<File> entries(long pid, String directory) {
         return List.of(Objects.requireNonNull(new File("/proc/" + pid, directory).listFiles()));
+    }
+
+    /** G1 starts its threads on demand, up to a number that depends on the cores. */
+    private static boolean isCountedThread(File task) {
+        try {
+            String name = Files.readString(task.toPath().resolve("comm"));
+            return !name.startsWith("G1 ") && !name.startsWith("GC Thread");
+        } catch (IOException _) {
+            return false; // ended meanwhile
+        }
     }
 
     /** The number of RocksDB's table files rises and falls with each compaction. */

@@ -28,6 +28,7 @@ class MemoryLimitIT {
                     Program.run(
                             Duration.ofMinutes(1),
                             "env",
+                            "ASHLAR_MEMORY_MIB=256",
                             "ASHLAR_JAVA_OPTS=-XX:MaxRAM=256m",
                             "bin/ashlar",
                             command,
