@@ -150,7 +150,8 @@ api:
   javaOptions: ""
   resources:
     requests: {cpu: 100m, memory: 256Mi}
-    limits: {memory: 256Mi}
+    # Enough to serve replication. The jobs of backupStores need 1536Mi.
+    limits: {memory: 520Mi}
   priorityClassName: ""
   nodeSelector: {}
   tolerations: []

@@ -97,8 +97,10 @@
   {{- if not $values.api.secretName }}
     {{- fail "api.enabled needs api.secretName, a Secret with the API's tls.crt and tls.key" }}
   {{- end }}
-  {{- if and $values.api.backupStores (eq (toString (($values.api.resources).limits).memory) "256Mi") }}
-    {{- fail "the jobs of api.backupStores do not fit into 256Mi: set api.resources.limits.memory=1536Mi" }}
+  {{- /* Refuses this release's default and the earlier one. A chosen limit, such as 512Mi, only gets a warning. */}}
+  {{- $limit := toString (($values.api.resources).limits).memory }}
+  {{- if and $values.api.backupStores (has $limit (list "256Mi" "520Mi")) }}
+    {{- fail (printf "the jobs of api.backupStores do not fit into %s: set api.resources.limits.memory=1536Mi" $limit) }}
   {{- end }}
 {{- end }}
 

@@ -242,7 +242,7 @@ class ChartIT {
         assertEquals(pod.at("/metadata/labels/app"), service.at("/selector/app"));
         assertEquals(container.at("/ports/0/name"), service.at("/ports/0/targetPort"));
         assertEquals("web", pod.at("/spec/volumes/0/secret/secretName").asText());
-        assertEquals("256Mi", container.at("/resources/limits/memory").asText());
+        assertEquals("520Mi", container.at("/resources/limits/memory").asText());
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
             assertEquals("/healthz", container.at("/" + probe + "/httpGet/path").asText());
             assertEquals("HTTPS", container.at("/" + probe + "/httpGet/scheme").asText());
@@ -512,7 +512,7 @@ class ChartIT {
                         advised / 4,
                         number("size_backup_daemon\\(\\) \\{\\s+size_backups (\\d+)", launcher));
         int buffers = number("\n +api\\) .*MaxDirectMemorySize=(\\d+)m", launcher);
-        int rest = 256; // the whole limit of an instance without backup stores
+        int rest = 256; // an instance without backup stores or replication
         assertTrue(advised >= heap + buffers + rest, advised + " MiB");
         assertFalse(notes(DRIVER, api, limit + advised / 1024.0 + "Gi").contains("memory limit"));
     }
@@ -572,6 +572,7 @@ class ChartIT {
                     cluster | server.options.resync=1MiB                | resync
                     cluster | networkPolicy.enabled=true                | networkPolicy.nodeCIDRs
                     all     | api.resources.limits.memory=256Mi         | limits.memory=1536Mi
+                    all     | api.resources.limits.memory=520Mi         | limits.memory=1536Mi
                     all     | server.hostNetwork=true                   | server.hostNetwork
                     all     | server.nodes[2].path=/var/lib/ashlar/server-b | server.nodes[2]
                     all     | server.nodes[2].devices={../etc}          | server.nodes.2.devices
