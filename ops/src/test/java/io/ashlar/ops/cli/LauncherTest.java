@@ -175,6 +175,9 @@ class LauncherTest {
         "4096, '', Serial",
         "16000, '', G1",
         "16000, -Xmx256m, Serial",
+        "16000, -Xmx1000M, Serial",
+        "16000, -XX:MaxHeapSize=1073741824, Serial",
+        "16000, -Xmx256m -Xmx1025m, G1",
         "16000, -Xmn32m, Serial",
         "16000, -Xmx12g, G1",
         "16000, -XX:+UseSerialGC, Serial"
@@ -195,6 +198,20 @@ class LauncherTest {
             assertEquals("-XX:+Use" + collector + "GC", started.getFirst(), command);
             assertFalse(collector.equals("G1") && started.contains("-Xmn24m"), command);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"api", "csi --backup-store a=b", "server", "metadata"})
+    void theUsersCollectorSizesItsYoungGeneration(String command) throws Exception {
+        List<String> started =
+                start(
+                        installDistribution(),
+                        List.of(command.split(" ", -1)),
+                        Map.of("ASHLAR_JAVA_OPTS", "-XX:-UseSerialGC -XX:+UseG1GC"),
+                        0);
+        assertFalse(
+                started.stream().anyMatch(option -> option.matches("-Xmn.*|-XX:NewRatio=.*")),
+                started::toString);
     }
 
     /** Without C2, the JDK does not use the processor's AES instructions. */
