@@ -26,6 +26,29 @@ import java.util.regex.Pattern;
 final class Browser implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    /** Returns the center of an element, or the page's text if the element cannot be clicked. */
+    private static final String PREPARE_CLICK =
+            """
+            ((xpath) => {
+              const find = () => document.evaluate(xpath, document).iterateNext();
+              removeEventListener('click', window.pendingClick, true);
+              window.pendingClick = (event) => {
+                if (find()?.contains(event.target)) {
+                  window.pendingClick = null;
+                } else {
+                  event.preventDefault();
+                  event.stopPropagation();
+                }
+              };
+              addEventListener('click', window.pendingClick, { capture: true, once: true });
+              find()?.scrollIntoView({ block: 'center' });
+              const box = find()?.getClientRects()[0];
+              const at = box && [box.x + box.width / 2, box.y + box.height / 2];
+              return at && find().contains(document.elementFromPoint(...at)) ? at : document.body.innerText;
+            })
+            """;
+
     private static final Pattern PORT = Pattern.compile("started successfully on port (\\d+)");
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -109,25 +132,25 @@ final class Browser implements AutoCloseable {
 
     /**
      * Clicks the first element that matches an XPath expression with the mouse, as soon as there is
-     * one that nothing covers.
+     * one that nothing covers. A refresh of the page may move the element before the click arrives.
+     * Such a click is hidden from the page, and repeated.
      */
     void click(String xpath) {
-        JsonNode at =
-                Await.until(
-                        xpath,
-                        LIMIT,
-                        () ->
-                                value(
-                                        """
-                                        ((node) => {
-                                          node?.scrollIntoView({ block: 'center' });
-                                          const box = node?.getClientRects()[0];
-                                          const at = box && [box.x + box.width / 2, box.y + box.height / 2];
-                                          return at && node.contains(document.elementFromPoint(...at)) ? at : document.body.innerText;
-                                        })(document.evaluate("%s", document).iterateNext())
-                                        """
-                                                .formatted(xpath)),
-                        JsonNode::isArray);
+        Await.until(
+                "a click hits " + xpath,
+                LIMIT,
+                () -> {
+                    clickAt(
+                            Await.until(
+                                    xpath,
+                                    LIMIT,
+                                    () -> value(PREPARE_CLICK + "(\"" + xpath + "\")"),
+                                    JsonNode::isArray));
+                    return value("!window.pendingClick").asBoolean();
+                });
+    }
+
+    private void clickAt(JsonNode at) {
         send(
                 session + "/actions",
                 Map.of(

@@ -110,6 +110,13 @@ class ConsoleActionsIT {
         browser.awaitText("ul ul ul", "a-db-clone");
         act("Revert a-db to monday", "confirm", "a-db");
         browser.awaitText("#activity", "Revert volume (a-db): succeeded");
+        // The snapshot that the revert kept may appear during the next click, and move the button.
+        browser.value(
+                """
+                addEventListener('pointerdown', () => {
+                  scrollBy(0, -60);
+                }, { once: true })
+                """);
         act("Back up a-db");
         browser.awaitText("main", "Backup in main");
         act("Schedule backups", "keep", "3");
@@ -226,7 +233,6 @@ class ConsoleActionsIT {
         awaitLoaded();
     }
 
-    /** Parts that arrive late move the buttons below them. */
     private void awaitLoaded() {
         Await.until(
                 "the page is loaded",
