@@ -154,7 +154,14 @@ class LauncherTest {
 
     /** Otherwise the kernel would kill the daemon before its first full collection. */
     @ParameterizedTest
-    @CsvSource({"256, '', 96", "512, '', 256", "1280, '', 1024", "256, -Xms128m, 1024"})
+    @CsvSource({
+        "256, '', 96",
+        "512, '', 256",
+        "1280, '', 1024",
+        "256, -Xms128m, 1024",
+        "512, -Xmn256m, 1024",
+        "1024, -XX:SoftMaxHeapSize=800m, 1024"
+    })
     void theHeapOfADaemonThatRunsBackupsFitsItsContainer(
             String memoryMib, String options, int heapMib) throws Exception {
         Path launcher = installDistribution();
