@@ -207,6 +207,20 @@ class LauncherTest {
         }
     }
 
+    /** The JVM reads only the last of these variables after its command line. */
+    @ParameterizedTest
+    @CsvSource({"JAVA_TOOL_OPTIONS, G1", "JDK_JAVA_OPTIONS, G1", "_JAVA_OPTIONS, Serial"})
+    void aHeapLimitThatIsOverriddenDoesNotChooseTheCollector(String variable, String collector)
+            throws Exception {
+        List<String> started =
+                start(
+                        installDistribution(),
+                        List.of("backup", "create"),
+                        Map.of("ASHLAR_MEMORY_MIB", "16000", variable, "-Xmx512m"),
+                        0);
+        assertEquals("-XX:+Use" + collector + "GC", started.getFirst());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"api", "csi --backup-store a=b", "server", "metadata"})
     void theUsersCollectorSizesItsYoungGeneration(String command) throws Exception {
