@@ -36,4 +36,17 @@ class MemoryLimitIT {
             assertEquals("ashlar " + Version.CURRENT, printed.strip(), command);
         }
     }
+
+    @Test
+    void theUsersInitialHeapMayBeTooSmallForTheCache() {
+        for (String setting :
+                List.of(
+                        "ASHLAR_JAVA_OPTS=-Xms8m",
+                        "ASHLAR_JAVA_OPTS=-XX:InitialHeapSize=8m",
+                        "JAVA_TOOL_OPTIONS=-Xms8m")) {
+            String printed =
+                    Program.run(Duration.ofMinutes(1), "env", setting, "bin/ashlar", "--version");
+            assertEquals("ashlar " + Version.CURRENT, printed.lines().toList().getLast(), setting);
+        }
+    }
 }
