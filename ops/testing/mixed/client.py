@@ -76,11 +76,12 @@ class Client:
                                          for sectors in [*ranges, range(end - 1, end)]]):
             raise Unavailable(f"{connection.name}: no space")
 
-    def write_mebibytes(self, offsets: Iterable[int]) -> None:
-        """Ends each with a small write, because a device counts an extent's last write twice."""
+    def write_mebibytes(self, offsets: Iterable[int], skip: int = 0) -> None:
+        """Writes all but the first `skip` bytes of each. Ends each with a small write, because a
+        device counts an extent's last write twice."""
         connection = self._connection()
         for offset in offsets:
-            sectors = range(offset // SECTOR, min(offset + MIB, connection.size) // SECTOR)
+            sectors = range((offset + skip) // SECTOR, min(offset + MIB, connection.size) // SECTOR)
             for part in filter(None, (sectors[:-8], sectors[-8:])):
                 if not self._change(connection, [("write", part, False)]):
                     raise Unavailable(f"{connection.name}: no space")
