@@ -30,7 +30,6 @@ class _Site:
 
     step: Step
     task: Task
-    clone: str
     down: set[str] = dataclasses.field(default_factory=set)
     keyless: set[str] = dataclasses.field(default_factory=set)
     lost_power: bool = False
@@ -133,7 +132,7 @@ def _prepare(s: Step) -> _Site:
     task.command("volume", "set", secret.name, "--min-copies", s.rng.choice([1, 2, 3]))
     task.write(secret)
     checks.await_redundancy(s.world)
-    return _Site(s, task, clone)
+    return _Site(s, task)
 
 
 def _settle(site: _Site) -> Conditions:
@@ -160,7 +159,8 @@ def _probe(site: _Site, volume: Volume, claimed: Json) -> tuple[bool, bool]:
     servers.sort(key=lambda server: volume.encrypted and server in site.keyless)
     # A clone that is overwritten completely would work without its parent. Only whole mebibytes
     # are certain to fail on a full device.
-    skip = MIB // 8 if volume.name == site.clone and "device-full" not in claimed["causes"] else 0
+    is_clone = site.task.query("volume", "show", volume.name).get("origin")
+    skip = MIB // 8 if is_clone and "device-full" not in claimed.get("causes", ()) else 0
     with site.step.world.client(volume, rng) as client:
         def works(claim: str, *actions: Callable[[], object]) -> bool:
             try:
@@ -252,8 +252,7 @@ def _fail_worst_servers(site: _Site) -> None:
                   key=lambda failed: min(len(need - set(failed)) for need in needs)))
     _settle(site)
     writes = claimed.get("toleratedFailuresForWrites") == claimed["toleratedFailures"]
-    read, written = _probe(site, volume, {"readable": "yes", "writable": "yes" if writes else "no",
-                                          "causes": []})
+    read, written = _probe(site, volume, {"readable": "yes", "writable": "yes" if writes else "no"})
     if not read or (writes and not written and not site.full):  # the probe itself takes space
         raise Violation(f"{volume.name} was called {claimed}, but without {sorted(site.down)} a "
                         f"client finds: read {read}, written {written}")
