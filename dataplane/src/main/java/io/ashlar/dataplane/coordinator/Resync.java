@@ -160,10 +160,10 @@ final class Resync {
     private final Set<Integer> locked = new HashSet<>();
 
     /**
-     * The ids of the unacknowledged {@code StartResync}, {@code CopyZeros} and {@code CopyPage}
-     * requests.
+     * The unacknowledged {@code StartResync}, {@code CopyZeros} and {@code CopyPage} requests by
+     * id, with the number of blocks that each counts as progress.
      */
-    private final Set<Long> copying = new HashSet<>();
+    private final Map<Long, Integer> copying = new HashMap<>();
 
     /** Blocks that members recently failed to read. */
     private final UnreadableBlocks unreadable = new UnreadableBlocks();
@@ -390,11 +390,11 @@ final class Resync {
         step = Step.COPYING;
         Position start = new Position(state.epoch, writes.lastSeq());
         startRequest = state.nextRequest();
-        copying.add(startRequest);
+        copying.put(startRequest, 0);
         state.send(target, new MirrorRequest.StartResync(startRequest, start, all, cutsAtTarget()));
         for (ZeroRun run : runs) {
             long id = state.nextRequest();
-            copying.add(id);
+            copying.put(id, 0);
             state.send(target, new MirrorRequest.CopyZeros(id, run));
             startRequest = id;
         }
@@ -542,16 +542,10 @@ final class Resync {
             return;
         }
         long id = state.nextRequest();
-        copying.add(id);
+        copying.put(id, image.indexes().length);
         state.send(target, new MirrorRequest.CopyPage(id, image));
         repair.copied(image);
         stale.removePage(fetch.page(), image.mask());
-        state.port.noted(
-                new Note.BlocksCopied(
-                        state.extent(),
-                        target.mirror(),
-                        image.indexes().length,
-                        stale.size() + deferred.size()));
         unlock(fetch.page());
     }
 
@@ -638,8 +632,13 @@ final class Resync {
     }
 
     void received(MirrorReply.Copied reply) {
-        if (!copying.remove(reply.id())) {
+        Integer blocks = copying.remove(reply.id());
+        if (blocks == null) {
             return;
+        }
+        if (blocks > 0) {
+            long left = stale.size() + deferred.size();
+            state.port.noted(new Note.BlocksCopied(state.extent(), target.mirror(), blocks, left));
         }
         if (reply.id() <= startRequest) {
             advance(); // the throttle would pause for the time since an earlier resync's last copy
