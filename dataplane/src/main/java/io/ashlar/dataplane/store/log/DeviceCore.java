@@ -224,6 +224,7 @@ final class DeviceCore {
     void probe() {
         if (failure.isEmpty()) {
             reads.probe();
+            durability.syncSoon();
         }
     }
 

@@ -226,7 +226,8 @@ public final class LogStore implements DeviceStore {
     }
 
     /**
-     * Reads one block from the disk in the background, so that an unused disk has a latency too.
+     * Reads one block from the disk and syncs in the background, so that a disk without clients has
+     * latencies too.
      */
     public void probe() {
         thread.probe();

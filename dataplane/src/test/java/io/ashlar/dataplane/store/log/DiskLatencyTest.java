@@ -4,9 +4,12 @@ import static io.ashlar.dataplane.store.log.Samples.M1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.log.format.SyncedMark;
+import io.ashlar.dataplane.store.log.state.DiskLatency;
 import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,7 +53,9 @@ class DiskLatencyTest {
 
     private void delay(String name) {
         long end = System.nanoTime() + DELAY.toNanos();
-        while (slow && name.equals("log") && end - System.nanoTime() > 0) {
+        while (slow
+                && (name.equals("log") || name.equals(SyncedMark.NAME))
+                && end - System.nanoTime() > 0) {
             LockSupport.parkNanos(end - System.nanoTime());
         }
     }
@@ -77,5 +82,36 @@ class DiskLatencyTest {
             assertTrue(latency.writeMicros() >= DELAY.toNanos() / 1000, latency::toString);
             assertEquals(0, store.takeLatency().reads());
         }
+    }
+
+    @Test
+    void aProbeMeasuresTheSyncOfAnUnusedDisk(@TempDir Path directory) throws IOException {
+        Samples.format(directory, "32MiB");
+        try (LogStore store =
+                Samples.open(
+                        directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4))) {
+            BlockingClient client = new BlockingClient(store);
+            client.create(M1, 1, 256);
+            store.takeLatency();
+
+            slow = true;
+            store.probe();
+            Await.until(
+                    "the probe reports a slow sync",
+                    30,
+                    () -> store.takeLatency().writeMicros() >= DELAY.toNanos() / 1000);
+            slow = false;
+        }
+    }
+
+    @Test
+    void aLargeSyncDoesNotHideTheDelayOfAProbe() {
+        DiskLatency latency = new DiskLatency();
+        latency.probeEnded(System.nanoTime() - DELAY.toNanos());
+        latency.ended(100 << 20, System.nanoTime() - DELAY.toNanos());
+
+        DiskLatency.Sample sample = latency.take();
+        assertEquals(1, sample.requests());
+        assertTrue(sample.meanMicros() >= DELAY.toNanos() / 1000, sample::toString);
     }
 }

@@ -10,16 +10,19 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Reads the first block of a random used segment with direct I/O, only to measure the latency. A
- * slow device that clients' reads avoid could otherwise never show that it has recovered.
+ * Reads the first block of a random used segment with direct I/O, and syncs the small file of
+ * marks, only to measure the latencies. A slow device gets neither reads nor flushes from clients,
+ * and could otherwise not show whether it has recovered.
  */
 final class LatencyProbe implements IoTask {
 
+    private final Device device;
     private final ByteSource disk;
     private final long at;
     private final Runnable ended;
 
     LatencyProbe(Device device, Runnable ended) {
+        this.device = device;
         this.disk = device.readLatency.measuring(device.log.onDisk().legible());
         this.at =
                 device.segments.start(
@@ -31,6 +34,9 @@ final class LatencyProbe implements IoTask {
     @Override
     public void run() throws IOException {
         disk.read(ByteBuffer.allocate(Blocks.SIZE), at);
+        long start = System.nanoTime();
+        device.mark.sync();
+        device.syncLatency.probeEnded(start);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log.state;
 
 import io.ashlar.dataplane.store.file.ByteSource;
+import java.time.Duration;
 
 /**
  * Measures how long a device's reads, or its syncs, block on the disk. Reads on the fast path that
@@ -15,11 +16,15 @@ public final class DiskLatency {
      */
     private static final long REQUEST_BYTES = 1 << 20;
 
+    /** Longer than the interval of probes. */
+    private static final long ONLY_PROBES_NANOS = Duration.ofSeconds(5).toNanos();
+
     /** A number of requests and their mean latency; 0 without requests. */
     public record Sample(long requests, long meanMicros) {}
 
     private long requests;
     private long nanos;
+    private long onlyProbesUntil = System.nanoTime();
 
     /** Records a transfer that began at {@code startNanos} and has just ended. */
     public void ended(long bytes, long startNanos) {
@@ -31,11 +36,24 @@ public final class DiskLatency {
      * time, because a hard disk serves them one after another.
      */
     public void batchEnded(long count, long startNanos) {
-        long took = System.nanoTime() - startNanos;
+        long now = System.nanoTime();
         synchronized (this) {
-            requests += count;
-            nanos += took;
+            if (now - onlyProbesUntil >= 0) {
+                requests += count;
+                nanos += now - startNanos;
+            }
         }
+    }
+
+    /**
+     * Records a probe. While probes continue, nothing else is recorded, because the many requests
+     * that a long transfer counts as would hide a delay of each call.
+     */
+    public synchronized void probeEnded(long startNanos) {
+        long now = System.nanoTime();
+        requests++;
+        nanos += now - startNanos;
+        onlyProbesUntil = now + ONLY_PROBES_NANOS;
     }
 
     /** Returns a source that measures each read of {@code source}. */

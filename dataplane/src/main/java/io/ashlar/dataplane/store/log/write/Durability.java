@@ -51,6 +51,16 @@ public final class Durability {
         waiting.add(reply);
     }
 
+    /**
+     * Syncs any unsynced records. That writes a mark, so that the next latency probe has something
+     * to sync.
+     */
+    public void syncSoon() {
+        if (!running && waiting.isEmpty() && tail.number() - 1 > tail.durable()) {
+            await(_ -> {});
+        }
+    }
+
     /** Fails the waiting requests, except those that the running sync covers. */
     public void fail(StoreAnswer.Failed failed) {
         waiting.forEach(reply -> reply.accept(failed));
