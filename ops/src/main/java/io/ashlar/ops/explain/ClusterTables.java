@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -137,6 +138,19 @@ public record ClusterTables(
     boolean slow(DeviceId device) {
         return online(device)
                 && Optional.ofNullable(devices.get(device)).filter(DeviceRow::slow).isPresent();
+    }
+
+    /** Whether the leader warns of this slow device without advising its drain. */
+    boolean cannotDrain(ServerId server, DeviceId device) {
+        List<Problem> warnings =
+                problems.stream()
+                        .filter(problem -> problem.is(ProblemKind.SLOW_DEVICE))
+                        .filter(problem -> problem.subject().equals(server.name()))
+                        .toList();
+        Remedy drain = Remedy.Action.DRAIN_DEVICE.on(server, path(device));
+        return !warnings.isEmpty()
+                && warnings.stream()
+                        .noneMatch(warning -> Remedy.allIn(warning.message()).contains(drain));
     }
 
     /** Whether writes to a device fail for lack of space, or soon will. */

@@ -25,8 +25,12 @@ final class DeviceAdvice {
     }
 
     static String slow(ServerId server, DeviceId device, ClusterTables cluster) {
-        return cluster.draining(device)
-                ? "When it is empty, replace its disk, and restart %s.".formatted(server)
+        if (cluster.draining(device)) {
+            return "When it is empty, replace its disk, and restart %s.".formatted(server);
+        }
+        return cluster.cannotDrain(server, device)
+                ? "Check its disk. No other device can take its mirrors: to move them away, first add a device to %s."
+                        .formatted(server)
                 : "Check its disk. To move its mirrors away, run %s."
                         .formatted(remedy(Action.DRAIN_DEVICE, server, device, cluster));
     }

@@ -44,8 +44,8 @@ public final class Problems {
     private static final int MAX_LISTED_VOLUMES = 10;
 
     /**
-     * The maximum number of mirrors to check on a draining server. Later checks reach the others as
-     * these move away.
+     * The maximum number of mirrors to check for a drain. Later checks reach the others as these
+     * move away.
      */
     private static final int MAX_CHECKED_MIRRORS = 256;
 
@@ -108,7 +108,7 @@ public final class Problems {
         List<Problem> problems = ofServers();
         tables.devices().rows().stream()
                 .filter(device -> device.slow() && !availability.missing().contains(device.id()))
-                .map(Problems::slow)
+                .map(this::slow)
                 .forEach(problems::add);
         leader.reports().values().stream()
                 .flatMap(report -> report.load().unreadable().stream())
@@ -139,20 +139,50 @@ public final class Problems {
         return problems;
     }
 
-    private static Problem slow(DeviceRow device) {
+    private Problem slow(DeviceRow device) {
         return ProblemKind.SLOW_DEVICE.of(
                 device.server().name(),
-                "device %s of server '%s' is much slower than the others of its class, and %s"
-                        .formatted(
-                                device.path(),
-                                device.server(),
-                                device.draining()
-                                        ? "is being drained; when it is empty, replace its disk, and restart "
-                                                + device.server()
-                                        : "delays writes; check its disk, or move its mirrors with %s"
-                                                .formatted(
-                                                        Action.DRAIN_DEVICE.on(
-                                                                device.server(), device.path()))));
+                "device %s of server '%s' is much slower than the others of its class%s"
+                        .formatted(device.path(), device.server(), adviceForSlow(device)));
+    }
+
+    private String adviceForSlow(DeviceRow device) {
+        if (device.draining()) {
+            return ", and is being drained; when it is empty, replace its disk, and restart "
+                    + device.server();
+        }
+        return canBeDrained(device)
+                ? ": check its disk, or move its mirrors with "
+                        + Action.DRAIN_DEVICE.on(device.server(), device.path())
+                : ", and no other device can take its mirrors: check its disk, or add a device to "
+                        + device.server();
+    }
+
+    /** Whether other devices can take the first mirrors of this one. */
+    private boolean canBeDrained(DeviceRow device) {
+        CopyTargets targets =
+                new CopyTargets(
+                        Placement.over(tables, leader).exclude(device.id()),
+                        SpaceRule.of(tables, leader));
+        for (var placed :
+                tables.placed()
+                        .page(
+                                DeviceMirror.first(device.id()),
+                                DeviceMirror.last(device.id()),
+                                MAX_CHECKED_MIRRORS)) {
+            ExtentRow extent = tables.extents().require(placed.getValue().extent());
+            VolumeRow volume = tables.volumes().require(extent.volume());
+            List<MirrorId> others =
+                    extent.mirrors().stream()
+                            .filter(mirror -> !mirror.equals(placed.getKey().mirror()))
+                            .toList();
+            if (others.size() < volume.policy().mirrors()
+                    && !(targets.choose(volume, extent, others, false, Optional.empty())
+                            instanceof Choice.Found)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
