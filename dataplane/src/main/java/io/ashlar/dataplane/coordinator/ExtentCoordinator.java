@@ -55,6 +55,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private final Consumer<String> resign;
     private final Flushes flushes;
     private final IdlePoint idlePoint;
+    private final SlowDeviceRule slowDevice;
     private final Membership membership;
     private final ReadLeaseRenewal renewals;
     private final SnapshotCosts snapshotCosts;
@@ -94,7 +95,8 @@ final class ExtentCoordinator implements Writes.Listener {
         this.reads = new Reads(state, writes, inheritance);
         this.flushes = new Flushes(state, writes, reads::readLeasesValid);
         this.idlePoint = new IdlePoint(state, writes, flushes);
-        this.membership = new Membership(state, writes, flushes);
+        this.slowDevice = new SlowDeviceRule(state, writes, flushes);
+        this.membership = new Membership(state, writes, flushes, slowDevice);
         this.renewals = new ReadLeaseRenewal(state, writes);
         this.snapshotCosts = new SnapshotCosts(state);
         this.repair = new VersionRepair(state, writes);
@@ -131,6 +133,15 @@ final class ExtentCoordinator implements Writes.Listener {
     /** Whether a resync or a repair is running, or a retiring mirror is due to be removed. */
     boolean resyncing() {
         return !resyncs.isEmpty() || repair.busy() || state.retirementDue();
+    }
+
+    /** Like {@link #resyncing}, without the targets that have caught up and are kept out. */
+    boolean needsCopyBandwidth() {
+        return repair.busy()
+                || state.retirementDue()
+                || resyncs.values().stream()
+                        .anyMatch(resync ->
+                                !resync.hasCopiedAll() || !slowDevice.keepsOut(resync.target()));
     }
 
     boolean awaitsResync() {
@@ -320,7 +331,12 @@ final class ExtentCoordinator implements Writes.Listener {
         return state.required().stream().mapToLong(MirrorSession::freeBytes).min().orElse(0);
     }
 
+    void flattenBegins() {
+        slowDevice.flattening(true);
+    }
+
     void standsAlone() {
+        slowDevice.flattening(false);
         inheritance.ifPresent(Inheritance::over);
         state.inherits(false);
         reads.standAlone();
@@ -485,6 +501,7 @@ final class ExtentCoordinator implements Writes.Listener {
     @Override
     public void sequenced(JournalRecord.Write record) {
         flushes.sequenced();
+        slowDevice.sequenced();
         repair.sequenced(record);
         if (!resyncs.isEmpty()) {
             resyncs.values().forEach(resync -> resync.sequenced(record));
@@ -496,6 +513,15 @@ final class ExtentCoordinator implements Writes.Listener {
         if (inheritance.isPresent() && !(record.change() instanceof Change.Snapshot)) {
             inheritance.get().committed(record.change().range());
         }
+    }
+
+    @Override
+    public boolean awaitsTarget() {
+        return !resyncs.isEmpty()
+                && resyncs.values().stream()
+                        .anyMatch(resync ->
+                                slowDevice.throttlesWrites(resync.target())
+                                        && resync.fallsBehind());
     }
 
     private void fenced(MirrorSession session, MirrorReply.Fenced answer) {
@@ -776,7 +802,7 @@ final class ExtentCoordinator implements Writes.Listener {
                 membership.removeIfDue();
                 eachResync(this::watch);
                 settle();
-                quiescent = renewals.idle() && !resyncing();
+                quiescent = renewals.idle() && !resyncing() && !slowDevice.pausesResyncs();
             }
             case DOWN -> {}
         }
@@ -808,6 +834,10 @@ final class ExtentCoordinator implements Writes.Listener {
             resync.target().failed(state.now());
             sessionEnded(resync.target());
         } else if (resync.postponed() || resync.stalled()) {
+            if (!resync.postponed() && slowDevice.keepsOut(resync.target())) {
+                slowDevice.pauseResyncs();
+                admission.release(resync.target());
+            }
             resync.target().reset(state.now());
             sessionEnded(resync.target());
         } else {
@@ -826,7 +856,8 @@ final class ExtentCoordinator implements Writes.Listener {
                     && state.wanted(session)
                     && (session.state() == MirrorSession.State.NONE || retry)
                     && (state.required(session)
-                            || admission.mayStart(session, writes.lastSeq() == 0))) {
+                            || (slowDevice.mayResync(session)
+                                    && admission.mayStart(session, writes.lastSeq() == 0)))) {
                 state.fence(session);
             }
         }

@@ -274,7 +274,8 @@ final class ExtentState {
         return copies(_ -> true);
     }
 
-    private int copies(Predicate<MirrorSession> counts) {
+    /** Like {@link #copies()}, for only some members. */
+    int copies(Predicate<MirrorSession> counts) {
         return (int)
                 required.stream()
                         .filter(this::member)

@@ -8,6 +8,7 @@ enum LeaveReason {
     SILENT("it does not answer"),
     REFUSES("it rejects requests"),
     SLOW("it is slow"),
+    SLOW_DEVICE("its device is much slower than the others"),
     RETIRING("it has been moved to another device");
 
     private final String text;

@@ -12,8 +12,8 @@ import java.util.Set;
  * Records, for one event loop, when data last arrived from each linked server, and when the loop
  * itself was paused (protocol.md, "Failure detection"). All coordinators on the loop share one
  * instance. Times are nanoseconds of a monotonic clock. These records decide only how soon an
- * unresponsive mirror is removed from the in-sync set, and which mirror serves a read; correctness
- * does not depend on them.
+ * unresponsive or slow mirror is removed from the in-sync set, and which mirror serves a read;
+ * correctness does not depend on them.
  */
 public final class Liveness {
 

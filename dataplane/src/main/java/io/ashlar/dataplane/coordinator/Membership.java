@@ -28,6 +28,7 @@ final class Membership {
     private final ExtentState state;
     private final Writes writes;
     private final Flushes flushes;
+    private final SlowDeviceRule slowDevice;
     private final SlowMirrors slow = new SlowMirrors();
     private final MirrorBackoff full = new MirrorBackoff(INITIAL_BACKOFF, MAX_BACKOFF);
 
@@ -46,10 +47,11 @@ final class Membership {
      */
     private record Due(LeaveReason why, long since) {}
 
-    Membership(ExtentState state, Writes writes, Flushes flushes) {
+    Membership(ExtentState state, Writes writes, Flushes flushes, SlowDeviceRule slowDevice) {
         this.state = state;
         this.writes = writes;
         this.flushes = flushes;
+        this.slowDevice = slowDevice;
     }
 
     /** Marks a member for removal because its device failed or lost data. */
@@ -80,6 +82,7 @@ final class Membership {
      */
     boolean mayJoin(MirrorSession target, long laggedAt) {
         return proposed == null
+                && !slowDevice.keepsOut(target)
                 && ((gone.over(target.mirror(), state.now())
                                 && slow.mayJoin(target.mirror(), laggedAt, state.now()))
                         || state.lacksCopies());
@@ -202,6 +205,9 @@ final class Membership {
                 }
                 if (slow(session)) {
                     yield Optional.of(LeaveReason.SLOW);
+                }
+                if (slowDevice.mustLeave(session)) {
+                    yield Optional.of(LeaveReason.SLOW_DEVICE);
                 }
                 // A retiring mirror is removed only once its replacement is in sync, so that moving
                 // a mirror never lowers redundancy, and once no block depends on it (H39).

@@ -250,6 +250,10 @@ final class Resync {
         return Math.max(listOfZeros == 0 ? stale.size() : 0, admission.blocksToCopy(target));
     }
 
+    boolean hasCopiedAll() {
+        return step != Step.LISTING && stale.isEmpty() && deferred.isEmpty();
+    }
+
     boolean postponed() {
         return postponed;
     }
@@ -714,6 +718,17 @@ final class Resync {
                         || flushes.waitsSince(target, then);
             }
         };
+    }
+
+    /**
+     * Whether the target is at half of the lag that prevents its join or restarts its resync. One
+     * that has exceeded the slow limit is not worth waiting for.
+     */
+    boolean fallsBehind() {
+        return step == Step.COPYING
+                && (bytesBehind(state.now()) >= MAX_LAG_BYTES / 2
+                        || writesInFlight.size() >= MAX_LAG_CHANGES / 2)
+                && writesInFlight.element().since() - state.detector.slowSince() >= 0;
     }
 
     private long bytesBehind(long now) {

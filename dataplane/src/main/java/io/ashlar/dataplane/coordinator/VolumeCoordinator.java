@@ -309,6 +309,12 @@ public final class VolumeCoordinator {
         return layout;
     }
 
+    /** Keeps all mirrors in sync, even slow ones, until {@link #standsAlone}. */
+    @Internal
+    public void flattenBegins() {
+        extents.forEach(ExtentCoordinator::flattenBegins);
+    }
+
     /** Ends inheritance: all inherited blocks have been copied, and the origin may be deleted. */
     public void standsAlone() {
         extents.forEach(ExtentCoordinator::standsAlone);
@@ -616,6 +622,17 @@ public final class VolumeCoordinator {
     public boolean resyncing() {
         for (ExtentCoordinator extent : extents) {
             if (!extent.quiescent() && extent.resyncing()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a resync, a repair or a retirement may have blocks to copy or to read. */
+    @Internal
+    public boolean needsCopyBandwidth() {
+        for (ExtentCoordinator extent : extents) {
+            if (!extent.quiescent() && extent.needsCopyBandwidth()) {
                 return true;
             }
         }

@@ -25,12 +25,13 @@ import java.util.Set;
  * mirror that is in the in-sync set, is joining that set, or is being resynced. Changes commit in
  * seq order, once the in-sync and joining mirrors all have them (protocol.md, guarantee P1).
  *
- * <p>A change waits in a queue, without a seq, in three cases:
+ * <p>A change waits in a queue, without a seq, in four cases:
  *
  * <ul>
  *   <li>A resync is copying the page (256 blocks) that the change affects.
  *   <li>It is not yet known whether the mirrors have space for the change.
  *   <li>A snapshot of several volumes is holding back all changes.
+ *   <li>A resync target on a slow device is needed as a copy, and lags too far behind.
  * </ul>
  */
 final class Writes {
@@ -52,6 +53,9 @@ final class Writes {
         void sequenced(JournalRecord.Write record);
 
         void committed(JournalRecord.Write record);
+
+        /** Whether new changes must wait until a resync target has appended earlier ones. */
+        boolean awaitsTarget();
     }
 
     private final ExtentState state;
@@ -73,6 +77,9 @@ final class Writes {
 
     /** Whether a queued change waits for a free space report. */
     private boolean awaitsSpace;
+
+    /** Whether a queued change waits for a resync target. */
+    private boolean awaitsTarget;
 
     /** Whether all new changes are held back for a group snapshot. */
     private boolean holds;
@@ -166,6 +173,10 @@ final class Writes {
         if (holds) {
             return true;
         }
+        if (awaitsTarget || listener.awaitsTarget()) {
+            awaitsTarget = true;
+            return true;
+        }
         if (locks.isEmpty() && queued.isEmpty()) {
             return false;
         }
@@ -189,6 +200,7 @@ final class Writes {
         List<Queued> again = queued;
         queued = new ArrayList<>();
         awaitsSpace = false;
+        awaitsTarget = false;
         List<Queued> refused = new ArrayList<>();
         for (Queued asked : again) {
             if (!place(asked)) {
@@ -295,8 +307,8 @@ final class Writes {
         if (any) {
             grantLocks();
         }
-        if (awaitsSpace) {
-            resume(); // space may have been freed
+        if (awaitsSpace || (awaitsTarget && !listener.awaitsTarget())) {
+            resume(); // space may have been freed, or the target has caught up
         }
     }
 

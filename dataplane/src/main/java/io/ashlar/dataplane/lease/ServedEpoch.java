@@ -397,10 +397,10 @@ public final class ServedEpoch {
     }
 
     private void doTick() {
-        copies.renew(copying(), context.now());
+        copies.renew(coordinator.needsCopyBandwidth() || needsOrigin(), context.now());
         coordinator.tick();
         if (serving()) {
-            cloneParent.ifPresent(from -> from.tick(this::copyOfOrigin));
+            cloneParent.ifPresent(from -> from.tick(this::beginFlatten));
             logIfWritesWait();
             trim.ifPresent(DeletedVolumeTrim::tick);
         }
@@ -432,7 +432,11 @@ public final class ServedEpoch {
 
     /** Whether a resync or a copy of the origin is in progress. */
     private boolean copying() {
-        return coordinator.resyncing() || cloneParent.filter(CloneParent::busy).isPresent();
+        return coordinator.resyncing() || needsOrigin();
+    }
+
+    private boolean needsOrigin() {
+        return cloneParent.filter(CloneParent::busy).isPresent();
     }
 
     private void trimIfDeleted(VolumeView view) {
@@ -445,7 +449,8 @@ public final class ServedEpoch {
         }
     }
 
-    private OriginCopy copyOfOrigin() {
+    private OriginCopy beginFlatten() {
+        coordinator.flattenBegins();
         return new OriginCopy(
                 bytes,
                 row.sizeBytes(),

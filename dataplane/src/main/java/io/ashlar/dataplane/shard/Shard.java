@@ -236,7 +236,7 @@ public final class Shard implements AutoCloseable {
                                 (code, message) -> execute(() -> reply.failed(code, message))));
     }
 
-    /** Sets the devices that this shard's coordinators read from only as a last resort. */
+    /** Sets the devices that this shard's coordinators use only as a last resort. */
     public void avoidForReads(Set<DeviceId> slow) {
         liveness.slowDevices(slow);
     }

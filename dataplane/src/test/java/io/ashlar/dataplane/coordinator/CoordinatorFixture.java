@@ -198,6 +198,13 @@ final class CoordinatorFixture implements CoordinatorPort {
                 List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(), Optional.empty(), 3);
     }
 
+    /** A, B and C are in sync. */
+    static CoordinatorFixture withThreeMembers(VolumePolicy policy) {
+        List<MirrorId> all = List.of(A, B, C);
+        return new CoordinatorFixture(
+                all, 1L << 40, 1L << 40, 9, 9, all, Optional.empty(), policy, FlushedPosition.NONE);
+    }
+
     /** Only A is in sync, one mirror is enough, and no link is up. */
     static CoordinatorFixture withASurplusMirror() {
         return new CoordinatorFixture(
@@ -259,16 +266,20 @@ final class CoordinatorFixture implements CoordinatorPort {
         lasts.put(A, lastOfA);
         lasts.put(B, lastOfB);
         rooms.put(C, 1L << 40);
-        lasts.put(C, 0L);
+        lasts.put(C, inSync.contains(C) ? lastOfB : 0L);
+        List<MirrorId> mirrors = inSync.contains(C) ? inSync : List.of(A, B);
         row =
-                ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(A, B))
+                ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, mirrors)
                         .withInSync(inSync)
                         .withHistory(List.of(new EpochStart(1, 1)), 0)
                         .withFlushed(flushed);
         volume = TestValues.volume(row, PAGES << 20, policy);
         VolumeView view =
                 new VolumeView(
-                        volume, List.of(row), Map.of(A, location(A), B, location(B)), Map.of());
+                        volume,
+                        List.of(row),
+                        mirrors.stream().collect(Collectors.toMap(id -> id, this::location)),
+                        Map.of());
         coordinator =
                 new VolumeCoordinator(
                         TestValues.CLUSTER,
@@ -279,7 +290,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                         budget,
                         this,
                         origin);
-        List.of(A, B).forEach(mirror -> liveness.connectFailed(serverOf(mirror), now));
+        mirrors.forEach(mirror -> liveness.connectFailed(serverOf(mirror), now));
         reached.forEach(this::linkReturns);
         coordinator.tick();
         coordinator.confirm(() -> {}); // as an attaching client does

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.forward.Route;
@@ -24,6 +25,7 @@ import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -76,6 +78,11 @@ interface BugInjector {
     /** A mirror's reply arrives at its coordinator. */
     default void deliver(CoordinatorEpoch to, FromMirror message) {
         to.received(message);
+    }
+
+    /** The devices that a process takes for slow. */
+    default Set<DeviceId> slow(Set<DeviceId> marked) {
+        return marked;
     }
 
     /** A mirror answers. */

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Position;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Planted bugs in coordinators. */
 final class CoordinatorBugs {
@@ -128,6 +130,17 @@ final class CoordinatorBugs {
                             fenced.floor(),
                             fenced.roomBytes());
             to.received(new FromMirror(message.mirror(), message.epoch(), message.conn(), raised));
+        }
+    }
+
+    /** The first marks are never replaced. */
+    static final class StaysSlow implements BugInjector {
+        private Set<DeviceId> first = Set.of();
+
+        @Override
+        public Set<DeviceId> slow(Set<DeviceId> marked) {
+            first = first.isEmpty() ? marked : first;
+            return first;
         }
     }
 

@@ -9,11 +9,12 @@ import java.util.Map;
 /**
  * Checks that slowness alone never takes an in-sync set below the volume's minimum, and that a
  * mirror removed as slow does not rejoin at once under the same coordinator, unless writes wait for
- * it.
+ * it. A mirror that leaves because its device is marked as slow must leave two copies, too.
  */
 final class MinimumIsKept implements Checker {
 
     private static final String NAME = "minimum in sync";
+    private static final String SLOW_DEVICE = "its device is much slower than the others";
     private static final long REST = Nanos.millis(3900);
 
     private record Left(CoordinatorEpoch coordinatorEpoch, ExtentId extent, MirrorId mirror) {}
@@ -36,6 +37,11 @@ final class MinimumIsKept implements Checker {
                     new Left(coordinatorEpoch, removal.extent(), removal.mirror()),
                     world.eventQueue().now());
         }
+        if (note instanceof Note.RemovalProposed removal
+                && removal.why().equals(SLOW_DEVICE)
+                && world.current(coordinatorEpoch)) {
+            checkCopiesWithout(removal);
+        }
         if (note instanceof Note.MemberRemoved(ExtentId extent, _)
                 && world.copies(world.row(extent)) < world.setup().minCopies()) {
             left.keySet().removeIf(was -> was.extent().equals(extent));
@@ -45,6 +51,20 @@ final class MinimumIsKept implements Checker {
             if (since != null && world.eventQueue().now() - since < REST) {
                 throw new Violation(NAME, added.mirror() + " was slow a moment ago");
             }
+        }
+    }
+
+    private void checkCopiesWithout(Note.RemovalProposed removal) {
+        long copies =
+                world.row(removal.extent()).inSync().stream()
+                        .filter(mirror -> !mirror.equals(removal.mirror()))
+                        .map(world::serverOf)
+                        .distinct()
+                        .count();
+        if (copies < 2
+                || copies < world.setup().minInSync()
+                || copies < world.setup().minCopies()) {
+            throw new Violation(NAME, "only " + copies + " copies remain after " + removal);
         }
     }
 }

@@ -32,6 +32,7 @@ final class Nemesis {
     private final OverrideScenario overrideScenario;
     private final MachineImages images;
     private final VersionDamage versionDamage;
+    private final SlowDisks slowDisks;
     private boolean over;
 
     Nemesis(World world) {
@@ -43,6 +44,7 @@ final class Nemesis {
         this.overrideScenario = new OverrideScenario(world);
         this.images = new MachineImages(world, this, rng.split());
         this.versionDamage = new VersionDamage(world);
+        this.slowDisks = new SlowDisks(world);
         boolean few = rng.oneIn(3);
         kinds.addAll(few ? drawFew() : drawMany());
         if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains) && rng.oneIn(2)) {
@@ -78,6 +80,7 @@ final class Nemesis {
     void begin() {
         overrideScenario.begin();
         versionDamage.begin();
+        slowDisks.begin();
         if (!kinds.isEmpty()) {
             eventQueue.after(Nanos.millis(500) + rng.between(0, pace), this::strike);
         }
@@ -420,6 +423,7 @@ final class Nemesis {
         over = true;
         overrideScenario.relent();
         versionDamage.relent();
+        slowDisks.relent();
         world.metadata().balancing().relent();
         world.trace().add("nemesis", "relents");
         world.network().mendAll();

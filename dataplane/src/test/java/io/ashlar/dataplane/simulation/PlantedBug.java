@@ -42,6 +42,9 @@ enum PlantedBug {
     OLD_PROPOSALS_APPLY("H2: the epoch is not compared", MetadataBugs.AnyProposal::new),
     MINIMUM_IGNORED(
             "policy: a slow mirror is removed below the minimum", MetadataBugs.NoMinimum::new),
+    RECOVERED_DEVICE_AVOIDED(
+            "a mirror stays out of sync after its device has recovered",
+            CoordinatorBugs.StaysSlow::new),
     MIN_COPIES_IGNORED(
             "policy: a write is acknowledged on too few copies",
             MetadataBugs.NoMinimumOfCopies::new),

@@ -40,6 +40,15 @@ final class SimulationTest {
         }
     }
 
+    @Test
+    void keepsEveryPromiseWhileDevicesAreMarkedAsSlow() {
+        for (long seed = SlowDisks.FIRST_SEED; seed < SlowDisks.FIRST_SEED + 140; seed++) {
+            if (SlowDisks.happenIn(seed)) {
+                assertClean(seed);
+            }
+        }
+    }
+
     /** A frozen server reads the flush when the client already has its next connection. */
     @Test
     void aFlushCountsForTheConnectionThatCarriedIt() {

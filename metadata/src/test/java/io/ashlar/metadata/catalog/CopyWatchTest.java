@@ -104,6 +104,20 @@ class CopyWatchTest extends CatalogFixture {
     }
 
     @Test
+    void aMirrorOnASlowDeviceMayStayOutOfSyncOnlyBesideTwoCopies() {
+        removeMember(STALE);
+        done(new Command.SetDeviceSlow(tables.locations().require(STALE).device(), true, ""));
+        stalledAt(0);
+        assertEquals(1, stalledAt(2 * LIMIT).size());
+
+        accepted(new Command.ConfigureVolume(volume.id(), volume.policy(), new VolumePolicy(3, 1)));
+        new Repairs().due(tables, 2 * LIMIT).forEach(catalog::submit);
+        addMember(new MirrorId(3));
+        stalledAt(2 * LIMIT);
+        assertEquals(List.of(), stalledAt(4 * LIMIT));
+    }
+
+    @Test
     void theTimeWhileTheTargetIsDownDoesNotCount() {
         removeMember(STALE);
         expire(2);

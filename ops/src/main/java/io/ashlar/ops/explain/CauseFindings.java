@@ -155,6 +155,14 @@ final class CauseFindings {
                     ofVolume(VolumeFault.of(kind, servers, subject), extents.worst());
             case Cause.DeviceSlow(ServerId server, var device) ->
                     ServerDiagnosis.slow(server, device, cluster);
+            case Cause.KeptOut(ServerId server, var device) ->
+                    new Finding(
+                            extents.worst(),
+                            "the mirror on " + server + " is not in sync" + where,
+                            "its device " + cluster.path(device) + " is slow",
+                            "It is updated in the background, and rejoins when the device recovers, the writes end, or another copy is lost."
+                                    + left(),
+                            "");
             case Cause.Behind(ServerId server) ->
                     new Finding(
                             extents.worst(),

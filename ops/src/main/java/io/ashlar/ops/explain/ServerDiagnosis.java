@@ -125,7 +125,7 @@ public final class ServerDiagnosis {
                 "its latency is far above the median of its class; 'ashlar events' has the figures",
                 empty
                         ? "It holds no mirrors."
-                        : "Reads use other mirrors where possible. Writes still wait for it.",
+                        : "Reads use other mirrors where possible. Writes wait for it only if too few other copies are in sync, or during a move or a flatten.",
                 DeviceAdvice.slow(server, device, cluster));
     }
 

@@ -4,6 +4,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeView;
@@ -110,7 +111,7 @@ final class VolumeCauses {
             // If I/O is blocked, only an in-sync mirror can unblock it, because only those have all
             // acknowledged writes. The other mirrors are less urgent.
             boolean awaited = usable > 0 || extent.inSync().contains(mirror);
-            cause(extent, mirror)
+            cause(extent, mirror, usable)
                     // The finding for the power loss covers these mirrors.
                     .filter(cause -> usable > 0 || !(cause instanceof Cause.Suspect))
                     .ifPresent(cause ->
@@ -168,7 +169,7 @@ final class VolumeCauses {
         causes.computeIfAbsent(cause, _ -> new Extents()).add(urgency);
     }
 
-    private Optional<Cause> cause(ExtentRow extent, MirrorId mirror) {
+    private Optional<Cause> cause(ExtentRow extent, MirrorId mirror, int usable) {
         LocationRow location = location(mirror);
         if (extent.rolledBack().contains(mirror)) {
             return Optional.of(new Cause.RolledBack(location.server()));
@@ -191,9 +192,18 @@ final class VolumeCauses {
         if (extent.retiring().contains(mirror)) {
             return Optional.of(new Cause.Leaving(location.server()));
         }
-        return extent.inSync().contains(mirror)
-                ? Optional.empty()
-                : Optional.of(new Cause.Behind(location.server()));
+        if (extent.inSync().contains(mirror)) {
+            return Optional.empty();
+        }
+        boolean keptOut =
+                cluster.slow(location.device())
+                        && usable >= SlowDeviceLimits.requiredCopies(view.volume().policy())
+                        && extent.retiring().isEmpty()
+                        && !view.copiesOrigin();
+        return Optional.of(
+                keptOut
+                        ? new Cause.KeptOut(location.server(), location.device())
+                        : new Cause.Behind(location.server()));
     }
 
     boolean usable(MirrorId mirror) {

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerRow;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +76,49 @@ class ServerRemediesTest extends Remedies {
         warning.assertGone();
         finding("explain", "has failed").run("device remove");
         assertHealthy();
+    }
+
+    @Test
+    void aSlowDeviceIsNotToBeDrainedUntilAnotherCanTakeItsMirrors() {
+        create("db", 3);
+        site.accept(new Command.SetDeviceSlow(site.server("server-2").disk().id, true, "200 ms"));
+        for (String line : List.of("status", "explain", "explain db", "explain server-2")) {
+            assertContains(ashlar(line), "add a device to server-2");
+            assertFalse(printed().contains("device drain"), this::printed);
+        }
+        fails("cannot be drained", "device drain server-2 " + site.server("server-2").disk().id);
+        site.addServer();
+        finding("explain", "is slow").run("device drain");
+    }
+
+    @Test
+    @Covers(causes = "KeptOut")
+    void aMirrorOnASlowDeviceIsNotShownAsResyncing() {
+        keepOutTheMirrorOnServer2();
+        assertContains(ashlar("explain"), "writes do not wait for a slow device of server-2");
+        assertFalse(printed().contains("resyncing"), this::printed);
+        Advice keptOut = finding("explain db", "when the device recovers");
+        site.accept(new Command.SetDeviceSlow(site.server("server-2").disk().id, false, ""));
+        keptOut.await().assertGone();
+        assertHealthy();
+    }
+
+    @Test
+    void aMirrorThatIsKeptOutBlocksMaintenanceButNoMove() {
+        keepOutTheMirrorOnServer2();
+        fails("because that device is slow", "server maintenance enter server-1");
+        site.addServer();
+        ashlar("mirror move db --from server-1 --to server-4");
+        assertEquals(1, site.view("db").extents().getFirst().retiring().size());
+    }
+
+    private void keepOutTheMirrorOnServer2() {
+        create("db", 3);
+        site.stop("server-2");
+        site.write("db", GIB);
+        site.coordinator.paused = true;
+        site.start("server-2");
+        site.accept(new Command.SetDeviceSlow(site.server("server-2").disk().id, true, "200 ms"));
     }
 
     @Test

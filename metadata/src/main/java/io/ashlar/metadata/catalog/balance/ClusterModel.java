@@ -220,6 +220,7 @@ final class ClusterModel {
         boolean othersInSync =
                 row.mirrors().stream()
                         .filter(other -> !other.equals(mirror))
+                        .filter(other -> !availability.mayBeKeptOut(row, other))
                         .allMatch(
                                 other -> row.current().contains(other) && availability.has(other));
         if (!othersInSync || row.overridden() || !row.rolledBack().isEmpty()) {

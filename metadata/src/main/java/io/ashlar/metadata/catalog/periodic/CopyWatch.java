@@ -109,6 +109,7 @@ public final class CopyWatch {
                     .filter(mirror ->
                             !row.inSync().contains(mirror) && !row.retiring().contains(mirror))
                     .filter(availability::has)
+                    .filter(mirror -> !availability.mayBeKeptOut(row, mirror))
                     .forEach(mirror ->
                             copies.add(new StalledCopy(row.volume(), Optional.of(mirror))));
         }

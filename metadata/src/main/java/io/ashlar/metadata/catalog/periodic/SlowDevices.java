@@ -5,6 +5,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public final class SlowDevices {
     private static final int BUSY_RATE = 100;
 
     private static final int MIN_CLASS_SIZE = 3;
-    private static final long FLOOR_MICROS = 50_000;
+    private static final double FLOOR_MICROS = SlowDeviceLimits.LATENCY.toNanos() / 1e3;
     private static final int FACTOR = 5;
 
     /** The consecutive slow windows of one kind after which a device is slow. */

@@ -9,7 +9,9 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
 import java.util.Set;
@@ -78,6 +80,22 @@ public final class Availability {
         // An unreachable member cannot leave a set that has the minimum size.
         return copies < policy.minCopies()
                 || copies < Math.min(policy.minInSync(), extent.inSync().size());
+    }
+
+    /**
+     * Whether the coordinator may keep a mirror out of sync on purpose, because its device is slow.
+     * The mirror rejoins when a move of its extent begins.
+     */
+    public boolean mayBeKeptOut(ExtentRow extent, MirrorId mirror) {
+        if (extent.inSync().contains(mirror)
+                || !extent.retiring().isEmpty()
+                || !has(mirror)
+                || !Views.device(tables, mirror).slow()) {
+            return false;
+        }
+        VolumeRow volume = tables.volumes().require(extent.volume());
+        return copies(tables, extent, missing) >= SlowDeviceLimits.requiredCopies(volume.policy())
+                && !FlattenRule.mustCopy(tables, volume);
     }
 
     /** Returns the devices whose mirrors are unreachable. */

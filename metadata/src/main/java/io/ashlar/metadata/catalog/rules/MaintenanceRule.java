@@ -214,6 +214,8 @@ public final class MaintenanceRule {
                 causes.add(at + " is down");
             } else if (!availability.has(mirror)) {
                 causes.add("its device on " + at + " has failed");
+            } else if (availability.mayBeKeptOut(extent, mirror)) {
+                causes.add("its mirror on " + at + " is not in sync, because that device is slow");
             } else if (!extent.current().contains(mirror)) {
                 causes.add("its mirror on " + at + " is not in sync");
             } else if (!states.isCopy(mirror)) {

@@ -1,0 +1,21 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import java.time.Duration;
+
+/** The limits for slow devices that the leader, the coordinators and the diagnosis share. */
+@Internal
+public final class SlowDeviceLimits {
+
+    /** No device with a lower latency is slow, and no client waits longer for one that is. */
+    public static final Duration LATENCY = Duration.ofMillis(50);
+
+    private static final int MIN_COPIES = 2;
+
+    private SlowDeviceLimits() {}
+
+    /** Returns the copies that an extent needs on other devices, to do without a slow one. */
+    public static int requiredCopies(VolumePolicy policy) {
+        return Math.max(MIN_COPIES, Math.max(policy.minInSync(), policy.minCopies()));
+    }
+}
