@@ -3,6 +3,8 @@ import { URGENCY, count, moment, past } from './words.js';
 
 const LABELS = [['since', 'Since'], ['why', 'Why'], ['doing', 'Now'], ['todo', 'To do']];
 
+const urgencyClass = ({ urgency }) => urgency.toLowerCase().replace('_', '-');
+
 /** Creates an article for each explanation. `extra` returns further nodes for a finding. */
 export function problems(explain, extra) {
   return dated(explain).explanations.map((explanation) => trouble(explanation, extra));
@@ -11,7 +13,7 @@ export function problems(explain, extra) {
 function trouble(explanation, extra) {
   return element('article', {},
     ...explanation.findings.map((finding) => element('div.finding', {},
-      element(`p.urgency.${finding.urgency.toLowerCase().replace('_', '-')}`, {}, URGENCY[finding.urgency]),
+      element(`p.urgency.${urgencyClass(finding)}`, {}, URGENCY[finding.urgency]),
       element('div', {},
         element('h3', {}, finding.what),
         element('dl', {}, ...LABELS.filter(([key]) => finding[key]).flatMap(([key, label]) =>
@@ -33,15 +35,26 @@ function dated(explain) {
   };
 }
 
-/** Returns the headline for the state of the cluster. */
-export function summarize({ status, explain, unhealthy: { unavailable: waiting, degraded }, outages: { volumesUnwritable }, servers: { servers } }) {
+/** Returns the headline for the state of the cluster as `title`, and its colour as `urgency`. */
+export function summarize(cluster) {
+  const findings = cluster.explain.explanations.flatMap((explanation) => explanation.findings);
+  const worst = Object.keys(URGENCY).map((name) => findings.find(({ urgency }) => urgency === name)).find(Boolean);
+  const counted = counts(cluster);
+  if (!worst || ['NOTICE', 'HEALTHY'].includes(worst.urgency)) {
+    return { title: counted || (worst ? 'All volumes have full redundancy' : 'The cluster is healthy') };
+  }
+  const hidesOutage = worst.urgency === 'STOPPED' && !cluster.unhealthy.unavailable && !cluster.outages.volumesUnwritable;
+  return { title: counted && !hidesOutage ? counted : worst.what, urgency: urgencyClass(worst) };
+}
+
+function counts({ status, unhealthy: { unavailable: waiting, degraded }, outages: { volumesUnwritable }, servers: { servers } }) {
   const gone = servers.filter((server) => server.state !== 'alive').length;
   const parts = [];
   if (waiting) parts.push(`${count(waiting, 'volume')} unavailable`);
-  if (degraded) parts.push(waiting ? `${degraded.toLocaleString('en')} degraded` : `${count(degraded, 'volume')} degraded`);
   if (volumesUnwritable) parts.push(`${count(volumesUnwritable, 'volume')} not writable`);
+  if (degraded) parts.push(parts.length ? `${degraded.toLocaleString('en')} degraded` : `${count(degraded, 'volume')} degraded`);
   if (gone) parts.push(`${count(gone, 'server')} down`);
   const full = status.problems.filter(({ kind }) => kind === 'device-full').length;
   if (full) parts.push(`${count(full, 'device')} full`);
-  return parts.join(', ') || (explain.explanations.length ? 'All volumes have full redundancy' : 'The cluster is healthy');
+  return parts.join(', ');
 }

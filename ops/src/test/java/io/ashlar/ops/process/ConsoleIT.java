@@ -35,6 +35,25 @@ class ConsoleIT {
     private static final int DRAWN = 50;
     private static final int MOST_LOADED = 10_000;
 
+    /** Answers the page's changes like an API that lets a token run two jobs. */
+    private static final String SCRIPTED_JOBS =
+            """
+            ((real) => {
+              const answer = (status, json) => Response.json(json, { status });
+              Object.assign(window, { jobs: [], cancelled: false });
+              window.fetch = async (path, options) => {
+                const parts = path.split('/');
+                if (parts.at(-1) === 'cancel') return answer(200, cancelled = true);
+                if (parts[1] === 'jobs') return answer(200, jobs[parts[2]]);
+                if (options.method === 'GET') return real(path, options);
+                if (parts.at(-1) !== 'backups') return answer(200, {});
+                if (jobs.filter(({ state }) => state === 'running').length === 2) return answer(409, { detail: 'busy' });
+                jobs.push({ id: jobs.length, kind: 'createBackup', volume: parts.at(-2), state: 'running' });
+                return answer(202, jobs.at(-1));
+              };
+            })(fetch)
+            """;
+
     @Test
     @ExtendWith(OnSharedCluster.Plain.class)
     void aKilledServerComesFirstAndAVolumeOpensByKeyboard(LocalCluster cluster) {
@@ -46,6 +65,7 @@ class ConsoleIT {
 
             cluster.kill("server-2");
             browser.awaitText("#title", "1 volume degraded, 1 server down");
+            browser.awaitText("#title.degraded", "1 volume degraded");
             String troubles = browser.text("#above");
             assertTrue(troubles.contains("server-2 is down: db has reduced redundancy"), troubles);
             assertTrue(troubles.contains("Restart server-2."), troubles);
@@ -196,6 +216,75 @@ class ConsoleIT {
             browser.picture(PICTURES.resolve("many.png"));
             assertEquals(List.of(), browser.complaints());
         }
+    }
+
+    /** The page's own code runs on scripted answers. */
+    @Test
+    void headlinesAndFormsClaimOnlyWhatIsTrue() {
+        try (Browser browser = Browser.start(1280, 900);
+                Console console =
+                        Console.start(
+                                new HostPort("127.0.0.1", 0),
+                                new ClusterWatch(MemoryCluster.withTwoVolumes(), List::of))) {
+            browser.open("http://" + console.address() + "/");
+            browser.awaitText("#above", "Servers alive");
+            anOutageLeadsTheHeadline(browser);
+            browser.value(SCRIPTED_JOBS);
+            aDrainHasOnlyStarted(browser);
+            backupsWaitForTheTokensRunningJobs(browser);
+            cancellingARevertAsksFirst(browser);
+        }
+    }
+
+    private static void anOutageLeadsTheHeadline(Browser browser) {
+        assertEquals(
+                "stopped: db is blocked",
+                browser.value(
+                                """
+                                import('./problems.js').then(({ summarize }) => summarize({
+                                  status: { problems: [] }, servers: { servers: [] }, outages: {}, unhealthy: { degraded: 1 },
+                                  explain: { explanations: [{ findings: [
+                                    { urgency: 'DEGRADED', what: 'web is degraded' }, { urgency: 'STOPPED', what: 'db is blocked' }] }] },
+                                })).then(({ urgency, title }) => `${urgency}: ${title}`)
+                                """)
+                        .asText());
+    }
+
+    private static void submit(Browser browser, String module, String action) {
+        browser.value(
+                """
+                Promise.all([import('./manage/dialog.js'), import('./manage/actions/%s.js')])
+                  .then(([{ openDialog }, actions]) => openDialog(actions.%s))
+                """
+                        .formatted(module, action));
+        browser.click("//dialog//button[@type='submit']");
+    }
+
+    private static void aDrainHasOnlyStarted(Browser browser) {
+        submit(browser, "cluster", "drain(true, 's1')");
+        browser.awaitText("#activity", "Drain s1: started");
+    }
+
+    private static void backupsWaitForTheTokensRunningJobs(Browser browser) {
+        submit(browser, "backups", "create(['a', 'b', 'c'], [{ name: 'main' }])");
+        browser.awaitText("dialog[open]", "2 of 3 were started");
+        browser.value("void (jobs[0].state = 'succeeded')");
+        browser.awaitText("#activity", "(c): running");
+    }
+
+    private static void cancellingARevertAsksFirst(Browser browser) {
+        String click =
+                """
+                import('./manage/activity.js').then(async ({ cancelButton }) => {
+                  const { token } = await import('./manage/api.js');
+                  token.role = 'admin';
+                  window.confirm = () => %s;
+                  cancelButton({ id: 7, kind: 'revertVolume', state: 'running', volume: 'db' }).click();
+                  return cancelled;
+                })
+                """;
+        assertFalse(browser.value(click.formatted(false)).asBoolean());
+        assertTrue(browser.value(click.formatted(true)).asBoolean());
     }
 
     /** Returns a cluster with many volumes, one of which has this name. */

@@ -8,6 +8,9 @@ import { patch } from './patch.js';
 const POLL_MILLIS = 1000;
 const SHOWN_MILLIS = 6000;
 
+/** The kinds of jobs that overwrite a volume. */
+const REWRITES = ['revertVolume', 'restoreBackup', 'finishRewrite', 'undoRewrite'];
+
 /** The content of each line, by job id or text. */
 const lines = new Map();
 
@@ -37,19 +40,24 @@ export function jobState({ state, phase, progress, cancelled, error, result }) {
   return element(state === 'succeeded' ? 'span' : 'span.stopped', {}, [cancelled ? 'cancelled' : state, ...details].filter(Boolean).join('; '));
 }
 
-export function cancelButton({ id, state, volume }) {
-  const onclick = () => send('POST', `jobs/${id}/cancel`).then(invalidate, (failure) => announce(sentence(failure.message), true));
+export function cancelButton({ id, kind, state, volume }) {
+  const question = `Cancel this job? If it has begun to overwrite ${volume}, that volume refuses clients until you finish or undo the change.`;
+  const onclick = () => {
+    if (REWRITES.includes(kind) && !confirm(question)) return;
+    send('POST', `jobs/${id}/cancel`).then(invalidate, (failure) => announce(sentence(failure.message), true));
+  };
   return state === 'running' && may(volume ? 'volumes' : 'admin') && element('button', { type: 'button', 'data-key': id, onclick }, 'Cancel');
 }
 
-/** Shows a job until it has ended. */
-export function follow(job) {
+/** Shows a job, and resolves when it has ended. */
+export async function follow(started) {
+  let job = started;
   const text = () => element('p', {}, jobName(job), job.volume && ` (${job.volume})`, ': ', jobState(job));
-  if (job.state === 'running') {
+  while (job.state === 'running') {
     set(job.id, () => [text(), cancelButton(job)]);
-    setTimeout(() => get(`jobs/${job.id}`).catch(() => ({ ...job, phase: 'no answer' })).then(follow), POLL_MILLIS);
-  } else {
-    end(job.id, text, job.state !== 'succeeded' || job.result?.warnings?.length);
-    invalidate();
+    await new Promise((resolve) => setTimeout(resolve, POLL_MILLIS));
+    job = await get(`jobs/${job.id}`).catch(() => ({ ...job, phase: 'no answer' }));
   }
+  end(job.id, text, job.state !== 'succeeded' || job.result?.warnings?.length);
+  invalidate();
 }

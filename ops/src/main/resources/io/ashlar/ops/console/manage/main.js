@@ -2,8 +2,9 @@
  * Shows the page that the address names, and keeps it current.
  *
  * A page is an async function of the address. It reads what it needs, and returns a function that
- * builds { title, actions, above, rates, below }. `rates` names the volume for the charts, or is ''
- * for all. A page passes slow reads to `later`, which returns their last result at once.
+ * builds { title, urgency, actions, above, rates, below }. `urgency` is the class that colours the
+ * title. `rates` names the volume for the charts, or is '' for all. A page passes slow reads to
+ * `later`, which returns their last result at once.
  */
 
 import { element } from '../dom.js';
@@ -38,13 +39,14 @@ let timer;
 let round = 0;
 
 function draw() {
-  const { title, actions, above, rates, below } = build();
+  const { title, urgency = '', actions, above, rates, below } = build();
   const current = address().page?.replace(/^volume$/, 'volumes');
   document.title = `${title} · Ashlar`;
   patch(part('pages'), Object.keys(PAGES).filter((name) => name !== 'volume' && !(name === 'servers' && token?.prefix))
     .map((name) => element('a', { href: `#${name}`, 'aria-current': name === current && 'page' }, sentence(name))));
   patch(part('identity'), anonymous ? 'Read-only' : token && `${token.name} (${token.role})`);
   patch(part('title'), title);
+  part('title').className = urgency;
   patch(part('actions'), actions);
   patch(part('above'), above);
   patch(part('below'), below);
@@ -57,7 +59,7 @@ function warn(why) {
   part('stale').hidden = !why;
   if (why && (!shownAt || address().page === 'overview')) {
     const view = build;
-    if (!view.unknown) build = Object.assign(() => ({ ...view(), title: 'The state of the cluster is unknown' }), { unknown: true });
+    if (!view.unknown) build = Object.assign(() => ({ ...view(), title: 'The state of the cluster is unknown', urgency: 'unknown' }), { unknown: true });
     draw();
   }
 }

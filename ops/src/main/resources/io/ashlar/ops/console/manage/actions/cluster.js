@@ -9,6 +9,7 @@ export const drain = (draining, server, device) => ({
   title: `${draining ? 'Drain' : 'End the drain of'} ${device ? `${device.path} of ` : ''}${server}`,
   role: 'admin',
   note: draining ? 'Its mirrors move elsewhere, and it gets no new ones.' : 'It can get mirrors again.',
+  outcome: draining ? 'started. The page of the servers shows its progress' : 'done',
   steps: () => [{
     method: 'PUT',
     target: device ? path`servers/${server}/devices/${device.id}/drain` : path`servers/${server}/drain`,

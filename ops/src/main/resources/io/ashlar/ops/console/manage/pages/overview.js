@@ -28,7 +28,7 @@ async function ofCluster() {
   const cluster = await clusterState();
   const { status, explain, servers: { servers } } = cluster;
   const top = () => ({
-    title: summarize(cluster),
+    ...summarize(cluster),
     above: [
       problems(explain, remedies),
       explain.more > 0 && quiet(link('#volumes?sort=health', count(explain.more, 'more volume'))),
