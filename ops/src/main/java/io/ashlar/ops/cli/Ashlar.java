@@ -127,7 +127,7 @@ public final class Ashlar {
     /** Returns the environment variables, with defaults from this machine's configuration file. */
     private static Map<String, String> environment() {
         Map<String, String> all = new HashMap<>(System.getenv());
-        Path file = Path.of(all.getOrDefault(CONFIG_VARIABLE, "/etc/ashlar/ashlar.conf"));
+        Path file = configFile(all);
         if (Files.isReadable(file)) {
             OptionsFile options = OptionsFile.read(file);
             options.value("metadata")
@@ -135,6 +135,11 @@ public final class Ashlar {
             options.value("tls").ifPresent(tls -> all.putIfAbsent(TLS_VARIABLE, tls));
         }
         return all;
+    }
+
+    /** Returns the file with this machine's defaults. The daemons' files are beside it. */
+    static Path configFile(Map<String, String> environment) {
+        return Path.of(environment.getOrDefault(CONFIG_VARIABLE, "/etc/ashlar/ashlar.conf"));
     }
 
     /** Runs one command, after adding the options from its {@code --config} file. */

@@ -22,7 +22,8 @@ final class HelpGroups {
                             "Protect data",
                             "snapshot store backup replication remote rewrite hold"),
                     new Group(
-                            "Monitor and diagnose", "status explain doctor events top df console"),
+                            "Monitor and diagnose",
+                            "status explain doctor events top df console support-bundle"),
                     new Group(
                             "Manage servers",
                             "machine cluster server metadata device mirror balance settings resume"),

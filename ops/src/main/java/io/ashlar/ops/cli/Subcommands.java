@@ -64,6 +64,7 @@ final class Subcommands {
         all.put("status", () -> new StatusCommand(session));
         all.put("explain", () -> new ExplainCommand(session));
         all.put("doctor", () -> new DoctorCommand(session));
+        all.put("support-bundle", () -> new SupportBundleCommand(session, environment));
         all.put("resume", () -> new ResumeCommand(session, err, Confirmation.onTerminal()));
         all.put("events", () -> new EventsCommand(session));
         all.put("top", () -> new TopCommand(session));

@@ -111,7 +111,7 @@ class CatalogCommandsTest {
             mount, unmount, machine list, machine tokens, machine adopt, cluster shutdown, cluster start,
             host-key list, host-key show,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
-            store kit, store list, store show, login, logout,
+            store kit, store list, store show, login, logout, support-bundle,
             backup claims, backup delete, backup list, backup prune, backup release, backup repair,
             backup schedules, backup tables, backup verify, rewrite list, hold list, job list,
             bench, attach, detach, server list, status, explain, doctor, events, top, df, console,

@@ -55,6 +55,7 @@ class EveryOptionTest {
                     "unmount",
                     "runner",
                     "server",
+                    "support-bundle",
                     "train");
 
     /** Options that are required without being declared so, or whose default is a real path. */

@@ -29,7 +29,7 @@ class CopyOperationTest {
                     "machine (adopt|list|revoke-token|set|token|tokens)",
                     "init|agent|login|logout|mount|unmount",
                     "bench|attach|detach|status|explain|doctor|resume|events|top|df|balance",
-                    "console|dev|completion|names|help|train");
+                    "console|support-bundle|dev|completion|names|help|train");
 
     /** The commands whose copies are those of a tested command: transfers, moves and restores. */
     private static final List<String> SAME_COPIES =

@@ -25,7 +25,8 @@ class GrowthTest {
             List.of(
                     "device (drain|undrain|set-class)|server maintenance .*|cluster .*",
                     "backup (claims|restore-all)|replication add|rewrite abandon",
-                    "attach|detach|mount|unmount|bench|api|csi|runner|console|top|doctor");
+                    "attach|detach|mount|unmount|bench|api|csi|runner|console|top|doctor",
+                    "support-bundle");
 
     /** The commands that need a damaged cluster or an encrypted volume. */
     private static final List<String> NOT_MEASURED =

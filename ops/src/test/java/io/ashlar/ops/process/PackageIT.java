@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.Version;
+import io.ashlar.ops.testing.ZipContent;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,11 +36,13 @@ class PackageIT {
     }
 
     @Test
-    void oneMachineIsInstalledAndBootsWithoutTheOthers() {
+    void oneMachineIsInstalledAndBootsWithoutTheOthers() throws IOException {
         try (Machines machines = Machines.start("install-one", 1)) {
             install(machines, 1, DebianPackage.current());
             bootsBeforeTheCluster(machines);
             bringsWhatItNeeds(machines);
+            runsInItsSlice(machines);
+            bundlesTheJournalWithoutAQuorum(machines);
         }
     }
 
@@ -245,6 +250,22 @@ class PackageIT {
     }
 
     /** Checks the bundled Java runtime, its AOT cache, the licences and the manual page. */
+    private static void runsInItsSlice(Machines machines) {
+        String show = "systemctl show --value --property ";
+        assertEquals("500\n500\n", machines.run(1, show + "CPUWeight,IOWeight ashlar.slice"));
+        assertEquals(
+                "/ashlar.slice/ashlar-metadata.service\n",
+                machines.run(1, show + "ControlGroup ashlar-metadata"));
+    }
+
+    private static void bundlesTheJournalWithoutAQuorum(Machines machines) throws IOException {
+        machines.run(1, "journalctl --sync && ashlar support-bundle /root/bundle.zip");
+        Map<String, String> files = ZipContent.of(machines.file(1, "/root/bundle.zip"));
+        String journal = files.getOrDefault("machine/journal.log", "");
+        assertTrue(journal.contains("Starting ashlar-metadata.service"), files::toString);
+        assertTrue(files.containsKey("machine/server.conf"), files::toString);
+    }
+
     private static void bringsWhatItNeeds(Machines machines) {
         machines.run(1, "! command -v java");
         machines.run(1, "dpkg-deb --info ashlar_*.deb md5sums | (cd / && md5sum --quiet --check)");

@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.ops.testing.ZipContent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +80,57 @@ class SetupIT {
                         + "; for pid in $(cat node1/*.pid); do tail --pid=$pid -f /dev/null; done");
         shell(init);
         assertContains(on(1, "settings"), "3d");
+    }
+
+    @Test
+    void aSupportBundleHasNoSecretAndNoVolumeData() throws IOException {
+        String marker = "only-the-volume-may-hold-this";
+        shell(setup(1, "init --name node1") + " | grep -o 'ashlar1-[^ ]*' >secrets");
+        shell("umask 077; mkdir store; echo \"2027 $(openssl rand -hex 32)\" >node1/master.keys");
+        shell("echo AWS_SECRET_ACCESS_KEY=$(openssl rand -hex 20) >node1/runner.env");
+        shell(
+                "echo master-key = $PWD/node1/master.keys >>node1/server.conf; pid=$(cat node1/server.pid);"
+                        + " kill $pid; tail --pid=$pid -f /dev/null");
+        shell(setup(1, "init --name node1") + " | grep -o 'ashlar1-[^ ]*' >>secrets");
+        on(1, "volume create secret --size 16MiB --mirrors 1 --master-key node1/master.keys");
+        on(1, "volume create db --size 16MiB --mirrors 1");
+        shell(
+                "yes %s | head -c 1M | nbdcopy --flush - 'nbds://%s:20013/db?tls-certificates=node1/tls'"
+                        .formatted(marker, address));
+        on(1, "store add main store --save-kit node1/kit");
+        on(1, "backup create db --store main");
+        on(1, "token create site --role admin >token");
+        on(1, "remote add other --url https://127.0.0.1:1 --token-file token");
+        on(1, "host-key create nqn.2014-08.org.example:host >>secrets");
+        String sources =
+                shell(
+                        "cat secrets token node1/{master.keys,runner.env} node1/tls/*.key"
+                                + " $(grep -l PRIVATE node1/tls/*.pem); grep '^key' node1/kit");
+        List<String> secrets =
+                Pattern.compile("[\\w+/]{24}")
+                        .matcher(sources)
+                        .results()
+                        .map(MatchResult::group)
+                        .toList();
+        assertTrue(secrets.size() > 30, secrets::toString);
+
+        String procedure =
+                ManualPage.blocks("operate/operate.md", "Collect a support bundle")
+                        .getFirst()
+                        .getFirst()
+                        .replaceFirst("ashlar ", "");
+        assertFalse(on(1, procedure).contains("cluster/"));
+        Map<String, String> whole = ZipContent.of(scratch.resolve("bundle.zip"));
+        assertContains(whole.getOrDefault("cluster/store-list.json", ""), "main");
+        shell("kill -STOP $(cat node1/metadata.pid)");
+        assertContains(on(1, "support-bundle frozen.zip"), "lacks cluster/status.json");
+        Map<String, String> frozen = ZipContent.of(scratch.resolve("frozen.zip"));
+        assertContains(frozen.getOrDefault("machine/server.log", ""), "INFO");
+
+        for (String text : List.of(whole.toString(), frozen.toString())) {
+            assertEquals(List.of(), secrets.stream().filter(text::contains).toList());
+            assertFalse(text.contains(marker));
+        }
     }
 
     @Test

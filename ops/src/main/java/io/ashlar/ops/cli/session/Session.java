@@ -69,6 +69,11 @@ public final class Session implements ClusterAccess {
         this.out = out;
     }
 
+    /** Returns what opens this session's clients, for a command that runs other commands. */
+    public Connector connector() {
+        return connector;
+    }
+
     public void group(List<HostPort> peers) {
         List<HostPort> named = List.copyOf(peers);
         group = () -> named;
