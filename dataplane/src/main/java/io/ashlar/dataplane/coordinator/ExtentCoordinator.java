@@ -517,11 +517,7 @@ final class ExtentCoordinator implements Writes.Listener {
 
     @Override
     public boolean awaitsTarget() {
-        return !resyncs.isEmpty()
-                && resyncs.values().stream()
-                        .anyMatch(resync ->
-                                slowDevice.throttlesWrites(resync.target())
-                                        && resync.fallsBehind());
+        return !resyncs.isEmpty() && resyncs.values().stream().anyMatch(Resync::throttlesWrites);
     }
 
     private void fenced(MirrorSession session, MirrorReply.Fenced answer) {

@@ -76,13 +76,17 @@ final class Membership {
         return state.required().stream().allMatch(session -> lost.contains(session.mirror()));
     }
 
-    /**
-     * Whether a target that has caught up may join. One that was slow or unreachable must wait for
-     * its backoff, unless clients wait for it.
-     */
+    /** Whether a target that has caught up may join now. */
     boolean mayJoin(MirrorSession target, long laggedAt) {
-        return proposed == null
-                && !slowDevice.keepsOut(target)
+        return proposed == null && admits(target, laggedAt);
+    }
+
+    /**
+     * Whether no rule keeps a target out. One that was slow or unreachable must wait for its
+     * backoff, unless clients wait for it.
+     */
+    boolean admits(MirrorSession target, long laggedAt) {
+        return !slowDevice.keepsOut(target)
                 && ((gone.over(target.mirror(), state.now())
                                 && slow.mayJoin(target.mirror(), laggedAt, state.now()))
                         || state.lacksCopies());

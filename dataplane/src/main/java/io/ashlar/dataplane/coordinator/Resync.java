@@ -720,11 +720,16 @@ final class Resync {
         };
     }
 
+    /** Whether clients would outrun a target on a slow device that may join. */
+    boolean throttlesWrites() {
+        return state.onSlowDevice(target) && fallsBehind() && membership.admits(target, laggedAt);
+    }
+
     /**
      * Whether the target is at half of the lag that prevents its join or restarts its resync. One
      * that has exceeded the slow limit is not worth waiting for.
      */
-    boolean fallsBehind() {
+    private boolean fallsBehind() {
         return step == Step.COPYING
                 && (bytesBehind(state.now()) >= MAX_LAG_BYTES / 2
                         || writesInFlight.size() >= MAX_LAG_CHANGES / 2)

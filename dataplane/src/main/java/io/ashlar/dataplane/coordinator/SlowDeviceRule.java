@@ -54,11 +54,6 @@ final class SlowDeviceRule {
         return applies(target) && state.now() - idleAt < 0 && hasEnoughCopies(_ -> true);
     }
 
-    /** Whether clients must not outrun a target on a slow device, because it should join. */
-    boolean throttlesWrites(MirrorSession target) {
-        return state.onSlowDevice(target) && !keepsOut(target);
-    }
-
     /** Called when a target that is kept out has fallen too far behind. */
     void pauseResyncs() {
         resyncsAt = state.now() + RESYNC_PAUSE;

@@ -218,6 +218,17 @@ final class SlowDeviceRuleTest {
     }
 
     @Test
+    void writesDoNotWaitForATargetDuringItsBackoff() {
+        fixture = CoordinatorFixture.reaching(List.of(A, B));
+        fixture.slow(B);
+        fixture.write(0, 1);
+        fixture.written(A);
+        fixture.pass(5500);
+        fixture.startCopying(new BlockSet());
+        assertEquals("done", outrunB(100, 1).toString());
+    }
+
+    @Test
     void aTargetThatCannotKeepUpIsResyncedOnlyAfterAPause() {
         keepBOut();
         outrunB(25, 256);
