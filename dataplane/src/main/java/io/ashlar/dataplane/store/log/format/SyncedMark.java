@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 
 /**
  * A marker on disk that shows how far the log has been synced. It is written after each sync, but
- * is not synced itself. Losing or tearing the marker is safe, because recovery then only
+ * not as a part of it. Losing or tearing the marker is safe, because recovery then only
  * underestimates how much of the log was durable.
  *
  * @param through the number of the last synced record, or 0 if unknown
