@@ -41,7 +41,7 @@ export function jobState({ state, phase, progress, cancelled, error, result }) {
 }
 
 export function cancelButton({ id, kind, state, volume }) {
-  const question = `Cancel this job? If it has begun to overwrite ${volume}, that volume refuses clients until you finish or undo the change.`;
+  const question = `Cancel this job? If it has begun to change ${volume}, that volume may refuse clients until you finish or undo the change.`;
   const onclick = () => {
     if (REWRITES.includes(kind) && !confirm(question)) return;
     send('POST', `jobs/${id}/cancel`).then(invalidate, (failure) => announce(sentence(failure.message), true));
