@@ -43,7 +43,7 @@ final class SupportBundleCommand implements Runnable {
                     "events --last 10000",
                     "server list",
                     "settings",
-                    "volume list",
+                    "volume list --limit 10000",
                     "df",
                     "balance",
                     "machine list",

@@ -111,7 +111,7 @@ class SupportBundleTest extends OnFakeSite {
                         "AWS_SECRET_ACCESS_KEY='hunter2'",
                         "secret-key = hunter2"));
         create("db", 3);
-        ashlar("volume label db note=password=hunter2");
+        ashlar("volume label db note=password=hunter2 empty=password= db-password=hunter2");
 
         Map<String, String> files = collect();
 

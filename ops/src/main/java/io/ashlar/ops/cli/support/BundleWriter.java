@@ -92,7 +92,7 @@ public final class BundleWriter {
                 Executors.newFixedThreadPool(THREADS, Thread.ofPlatform().daemon().factory());
         try {
             List<Future<String>> results =
-                    entries.stream().map(entry -> threads.submit(entry.content())).toList();
+                    entries.stream().map(entry -> threads.submit(() -> redacted(entry))).toList();
             List<BundleReport.Missing> missing = new ArrayList<>();
             for (int i = 0; i < entries.size(); i++) {
                 String name = entries.get(i).name();
@@ -101,7 +101,7 @@ public final class BundleWriter {
                     add(zip, name, results.get(i).get(left, TimeUnit.NANOSECONDS));
                 } catch (ExecutionException e) {
                     String why = Reason.of(Objects.requireNonNullElse(e.getCause(), e));
-                    missing.add(new BundleReport.Missing(name, Redaction.of(why)));
+                    missing.add(new BundleReport.Missing(name, Redaction.ofText(why)));
                 } catch (TimeoutException _) {
                     missing.add(
                             new BundleReport.Missing(
@@ -117,9 +117,14 @@ public final class BundleWriter {
         }
     }
 
+    private static String redacted(BundleEntry entry) throws Exception {
+        String text = entry.content().call();
+        return entry.name().endsWith(".json") ? Redaction.ofJson(text) : Redaction.ofText(text);
+    }
+
     private static void add(ZipOutputStream zip, String name, String text) throws IOException {
         zip.putNextEntry(new ZipEntry(name));
-        zip.write(Redaction.of(text).getBytes(UTF_8));
+        zip.write(text.getBytes(UTF_8));
         zip.closeEntry();
     }
 

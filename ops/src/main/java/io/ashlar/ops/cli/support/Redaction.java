@@ -1,11 +1,18 @@
 package io.ashlar.ops.cli.support;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** Removes text that has the form of a secret. JSON stays valid. */
+/** Removes text that has the form of a secret. */
 final class Redaction {
 
-    static final String REMOVED = "[removed]";
+    private static final String REMOVED = "[removed]";
 
     private static final Pattern SECRET =
             Pattern.compile(
@@ -23,18 +30,44 @@ final class Redaction {
                             "(?<![\\p{Alnum}+/])[\\p{Alnum}+/]{43,}+=++",
                             "(?<![\\p{Alnum}+/])[\\p{Alnum}+/]{64}(?![\\p{Alnum}+/])",
                             // a URL's user and password
-                            "(?<=://)[^\\s/@\"\\\\]++(?=@)"));
+                            "(?<=://)[^\\s/@]++(?=@)"));
+
+    private static final String SECRET_NAME =
+            "(?i)(?:secret[_-](?:access[_-])?key|session[_-]token|password)";
 
     /** Matches, for example, {@code AWS_SECRET_ACCESS_KEY=...} and {@code secret-key = ...}. */
     private static final Pattern ASSIGNMENT =
-            Pattern.compile(
-                    "(?i)((?:secret[_-](?:access[_-])?key|session[_-]token|password) *[=:] *(?:\\\\?[\"'])?)[^\\s\"'\\\\]++");
+            Pattern.compile("(" + SECRET_NAME + " *= *[\"']?)[^\\s\"']++");
+
+    private static final Pattern SECRET_FIELD = Pattern.compile(SECRET_NAME + "$");
+    private static final JsonFactory JSON = new JsonFactory();
 
     private Redaction() {}
 
-    static String of(String text) {
+    static String ofText(String text) {
         return ASSIGNMENT
                 .matcher(SECRET.matcher(text).replaceAll(REMOVED))
                 .replaceAll("$1" + REMOVED);
+    }
+
+    /** Changes only the content of strings, so that the result is valid JSON. */
+    static String ofJson(String json) throws IOException {
+        StringWriter result = new StringWriter();
+        try (JsonParser in = JSON.createParser(json);
+                JsonGenerator out = JSON.createGenerator(result).useDefaultPrettyPrinter()) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                switch (token) {
+                    case FIELD_NAME -> out.writeFieldName(ofText(in.getText()));
+                    case VALUE_STRING ->
+                            out.writeString(isSecretField(in) ? REMOVED : ofText(in.getText()));
+                    default -> out.copyCurrentEventExact(in);
+                }
+            }
+        }
+        return result + "\n";
+    }
+
+    private static boolean isSecretField(JsonParser in) throws IOException {
+        return SECRET_FIELD.matcher(Objects.toString(in.currentName(), "")).find();
     }
 }
