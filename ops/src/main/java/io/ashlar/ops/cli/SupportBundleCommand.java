@@ -18,6 +18,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -56,7 +57,7 @@ final class SupportBundleCommand implements Runnable {
                     "job list");
 
     private static final DateTimeFormatter DEFAULT_NAME =
-            DateTimeFormatter.ofPattern("'ashlar-support-'yyyyMMdd'T'HHmmss'Z.zip'")
+            DateTimeFormatter.ofPattern("'ashlar-support-'yyyyMMdd'T'HHmmss'Z.zip'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
     private final Session session;
