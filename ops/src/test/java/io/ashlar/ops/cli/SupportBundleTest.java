@@ -87,7 +87,10 @@ class SupportBundleTest extends OnFakeSite {
 
         assertContains(out, "it lacks cluster/status.json, ", "there is no quorum");
         assertEquals("no leader\n", files.get("machine/metadata.log"));
-        assertContains(files.getOrDefault("cluster/explain.json", ""), "STOPPED");
+        assertContains(
+                files.getOrDefault("cluster/explain.json", ""),
+                "\"subject\" : \"metadata group\"",
+                "there is no quorum");
         assertContains(files.getOrDefault("index.json", ""), "cluster/status.json");
     }
 
