@@ -60,12 +60,14 @@ class DiskLatencyTest {
         }
     }
 
+    private LogStore newStore(Path directory) throws IOException {
+        Samples.format(directory, "32MiB");
+        return Samples.open(directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4));
+    }
+
     @Test
     void readsAndSyncsAreReportedOnce(@TempDir Path directory) throws IOException {
-        Samples.format(directory, "32MiB");
-        try (LogStore store =
-                Samples.open(
-                        directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4))) {
+        try (LogStore store = newStore(directory)) {
             BlockingClient client = new BlockingClient(store);
             client.create(M1, 1, 256);
             client.done(M1, Samples.write(1, 1, 0, Samples.payload(1, 1)));
@@ -86,10 +88,7 @@ class DiskLatencyTest {
 
     @Test
     void aProbeMeasuresTheSyncOfAnUnusedDisk(@TempDir Path directory) throws IOException {
-        Samples.format(directory, "32MiB");
-        try (LogStore store =
-                Samples.open(
-                        directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4))) {
+        try (LogStore store = newStore(directory)) {
             BlockingClient client = new BlockingClient(store);
             client.create(M1, 1, 256);
             store.takeLatency();
