@@ -95,7 +95,7 @@ final class ExtentCoordinator implements Writes.Listener {
         this.reads = new Reads(state, writes, inheritance);
         this.flushes = new Flushes(state, writes, reads::readLeasesValid);
         this.idlePoint = new IdlePoint(state, writes, flushes);
-        this.slowDevice = new SlowDeviceRule(state, writes, flushes);
+        this.slowDevice = new SlowDeviceRule(state, flushes);
         this.membership = new Membership(state, writes, flushes, slowDevice);
         this.renewals = new ReadLeaseRenewal(state, writes);
         this.snapshotCosts = new SnapshotCosts(state);

@@ -143,8 +143,11 @@ final class Flushes {
         }
     }
 
-    /** Whether a flush has been waiting for this mirror since before {@code then}. */
-    boolean waitsSince(MirrorSession session, long then) {
+    /** Whether a write or a flush has been waiting for this mirror since before {@code then}. */
+    boolean writeOrFlushWaitsSince(MirrorSession session, long then) {
+        if (writes.lacksSince(session) - then < 0) {
+            return true;
+        }
         for (Flush flush : open.values()) {
             if (flush.askedAt() - then < 0 && !flush.answered().contains(session.mirror())) {
                 return true;

@@ -232,8 +232,7 @@ final class Membership {
         if (state.copies() <= state.policy.minInSync()) {
             return false;
         }
-        long then = state.detector.slowSince();
-        return writes.lacksSince(session) - then < 0 || flushes.waitsSince(session, then);
+        return flushes.writeOrFlushWaitsSince(session, state.detector.slowSince());
     }
 
     /**

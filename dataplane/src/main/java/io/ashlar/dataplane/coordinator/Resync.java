@@ -711,12 +711,9 @@ final class Resync {
             case PROPOSED -> false;
             case LISTING -> state.detector.silent(target);
             case COPYING -> state.detector.silent(target) || bytesBehind(now) > MAX_LAG_BYTES;
-            case JOINING -> {
-                long then = state.detector.slowSince();
-                yield state.detector.silent(target)
-                        || writes.lacksSince(target) - then < 0
-                        || flushes.waitsSince(target, then);
-            }
+            case JOINING ->
+                    state.detector.silent(target)
+                            || flushes.writeOrFlushWaitsSince(target, state.detector.slowSince());
         };
     }
 

@@ -13,22 +13,20 @@ final class SlowDeviceRule {
 
     private static final long MAX_WAIT = SlowDeviceLimits.LATENCY.toNanos();
 
-    /** After this long without a change, the mirror delays nobody, and may join again. */
+    /** The idle timeout: after this long without a write, the mirror may rejoin. */
     private static final long IDLE_AFTER = Duration.ofMinutes(1).toNanos();
 
     /** The pause after a target could not keep up. Its restarts would hold a permit in vain. */
     private static final long RESYNC_PAUSE = Duration.ofMinutes(1).toNanos();
 
     private final ExtentState state;
-    private final Writes writes;
     private final Flushes flushes;
     private long idleAt;
     private long resyncsAt;
     private boolean flattening;
 
-    SlowDeviceRule(ExtentState state, Writes writes, Flushes flushes) {
+    SlowDeviceRule(ExtentState state, Flushes flushes) {
         this.state = state;
-        this.writes = writes;
         this.flushes = flushes;
         this.idleAt = state.now();
         this.resyncsAt = idleAt;
@@ -73,8 +71,7 @@ final class SlowDeviceRule {
     }
 
     private boolean isLate(MirrorSession member) {
-        long then = state.now() - MAX_WAIT;
-        return writes.lacksSince(member) - then < 0 || flushes.waitsSince(member, then);
+        return flushes.writeOrFlushWaitsSince(member, state.now() - MAX_WAIT);
     }
 
     private boolean hasEnoughCopies(Predicate<MirrorSession> counts) {
