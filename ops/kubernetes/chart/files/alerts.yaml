@@ -250,7 +250,14 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "device {{ $labels.device }} of {{ $labels.instance }} is much slower than its class"
-      description: Reads avoid it, but writes wait for it. Check the disk, or drain the device.
+      description: Volumes do without it where they can. Check the disk, or drain the device.
+      command: ashlar explain
+  - alert: AshlarServerImpaired
+    expr: max by (kind) (ashlar_cluster_problems{kind=~"faulty-link|cpu-starved|path-mtu|slow-peer"}) > 0
+    for: 2m
+    labels: {severity: warning}
+    annotations:
+      summary: "a server or metadata peer works much worse than the others: {{ $labels.kind }}"
       command: ashlar explain
   - alert: AshlarBadBlocks
     expr: >-

@@ -55,7 +55,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private final Consumer<String> resign;
     private final Flushes flushes;
     private final IdlePoint idlePoint;
-    private final SlowDeviceRule slowDevice;
+    private final AvoidanceRule avoidance;
     private final Membership membership;
     private final ReadLeaseRenewal renewals;
     private final SnapshotCosts snapshotCosts;
@@ -95,8 +95,8 @@ final class ExtentCoordinator implements Writes.Listener {
         this.reads = new Reads(state, writes, inheritance);
         this.flushes = new Flushes(state, writes, reads::readLeasesValid);
         this.idlePoint = new IdlePoint(state, writes, flushes);
-        this.slowDevice = new SlowDeviceRule(state, flushes);
-        this.membership = new Membership(state, writes, flushes, slowDevice);
+        this.avoidance = new AvoidanceRule(state, flushes);
+        this.membership = new Membership(state, writes, flushes, avoidance);
         this.renewals = new ReadLeaseRenewal(state, writes);
         this.snapshotCosts = new SnapshotCosts(state);
         this.repair = new VersionRepair(state, writes);
@@ -141,7 +141,7 @@ final class ExtentCoordinator implements Writes.Listener {
                 || state.retirementDue()
                 || resyncs.values().stream()
                         .anyMatch(resync ->
-                                !resync.hasCopiedAll() || !slowDevice.keepsOut(resync.target()));
+                                !resync.hasCopiedAll() || !avoidance.keepsOut(resync.target()));
     }
 
     boolean awaitsResync() {
@@ -150,6 +150,14 @@ final class ExtentCoordinator implements Writes.Listener {
 
     boolean cutOff() {
         return state.cutOff();
+    }
+
+    boolean suspectsOwnLink() {
+        return active() && membership.suspectsOwnLink();
+    }
+
+    void trustOwnLink() {
+        membership.trustOwnLink();
     }
 
     /** The servers of the extent's mirrors. */
@@ -169,6 +177,7 @@ final class ExtentCoordinator implements Writes.Listener {
     boolean unsettled() {
         return phase == Phase.TAKING_OVER
                 || !state.required().stream().allMatch(MirrorSession::ready)
+                || suspectsOwnLink()
                 || !state.row().retiring().isEmpty()
                 || state.row().mirrors().size() != state.policy.mirrors()
                 // The reply to a proposal may list a new mirror, but does not say where it is.
@@ -332,11 +341,11 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     void flattenBegins() {
-        slowDevice.flattening(true);
+        avoidance.flattening(true);
     }
 
     void standsAlone() {
-        slowDevice.flattening(false);
+        avoidance.flattening(false);
         inheritance.ifPresent(Inheritance::over);
         state.inherits(false);
         reads.standAlone();
@@ -353,6 +362,7 @@ final class ExtentCoordinator implements Writes.Listener {
 
     private void whenActive(Runnable request) {
         throttle.asked(state.now());
+        avoidance.requested();
         use();
         switch (phase) {
             case TAKING_OVER -> untilActive.add(request);
@@ -501,7 +511,7 @@ final class ExtentCoordinator implements Writes.Listener {
     @Override
     public void sequenced(JournalRecord.Write record) {
         flushes.sequenced();
-        slowDevice.sequenced();
+        avoidance.sequenced();
         repair.sequenced(record);
         if (!resyncs.isEmpty()) {
             resyncs.values().forEach(resync -> resync.sequenced(record));
@@ -518,6 +528,11 @@ final class ExtentCoordinator implements Writes.Listener {
     @Override
     public boolean awaitsTarget() {
         return !resyncs.isEmpty() && resyncs.values().stream().anyMatch(Resync::throttlesWrites);
+    }
+
+    @Override
+    public boolean awaitsRemovalOfFull(long cost) {
+        return avoidance.awaitsRemovalOfFull(cost);
     }
 
     private void fenced(MirrorSession session, MirrorReply.Fenced answer) {
@@ -798,7 +813,7 @@ final class ExtentCoordinator implements Writes.Listener {
                 membership.removeIfDue();
                 eachResync(this::watch);
                 settle();
-                quiescent = renewals.idle() && !resyncing() && !slowDevice.pausesResyncs();
+                quiescent = renewals.idle() && !resyncing() && !avoidance.pausesResyncs();
             }
             case DOWN -> {}
         }
@@ -830,8 +845,8 @@ final class ExtentCoordinator implements Writes.Listener {
             resync.target().failed(state.now());
             sessionEnded(resync.target());
         } else if (resync.postponed() || resync.stalled()) {
-            if (!resync.postponed() && slowDevice.keepsOut(resync.target())) {
-                slowDevice.pauseResyncs();
+            if (!resync.postponed() && avoidance.keepsOut(resync.target())) {
+                avoidance.pauseResyncs();
                 admission.release(resync.target());
             }
             resync.target().reset(state.now());
@@ -852,7 +867,7 @@ final class ExtentCoordinator implements Writes.Listener {
                     && state.wanted(session)
                     && (session.state() == MirrorSession.State.NONE || retry)
                     && (state.required(session)
-                            || (slowDevice.mayResync(session)
+                            || (avoidance.mayResync(session)
                                     && admission.mayStart(session, writes.lastSeq() == 0)))) {
                 state.fence(session);
             }

@@ -212,8 +212,18 @@ final class ExtentState {
         return row.inSync().contains(session.mirror());
     }
 
-    boolean onSlowDevice(MirrorSession session) {
-        return liveness.slow(session.device());
+    /** Whether a mirror answers late, because of its device or its server. */
+    boolean isSlow(MirrorSession session) {
+        return liveness.slow(session.device()) || onImpairedServer(session);
+    }
+
+    /** The coordinator's own mirror needs no link, and shares its processor anyway. */
+    boolean onImpairedServer(MirrorSession session) {
+        return !session.local() && liveness.impaired(session.server());
+    }
+
+    boolean onFullFileSystem(MirrorSession session) {
+        return liveness.hasFullFileSystem(session.device());
     }
 
     /** Whether reads may be sent to this mirror. */

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.Timing;
 
 /**
@@ -86,6 +87,17 @@ final class FailureDetector {
             }
             case FAILED, READY -> false;
         };
+    }
+
+    /**
+     * Whether the link to a mirror's server is silent or unstable, although that server is healthy.
+     */
+    boolean hasLinkTrouble(MirrorSession session) {
+        ServerId server = session.server();
+        return liveness.isJudged(server)
+                && !liveness.impaired(server)
+                && (liveness.brokeWithin(server, slowLimit(), state.now())
+                        || serverSilent(session, timing.stallLimit()));
     }
 
     private long slowLimit() {

@@ -9,6 +9,8 @@ enum LeaveReason {
     REFUSES("it rejects requests"),
     SLOW("it is slow"),
     SLOW_DEVICE("its device is much slower than the others"),
+    IMPAIRED_SERVER("its server is impaired"),
+    FULL_FILE_SYSTEM("other files have filled its file system"),
     RETIRING("it has been moved to another device");
 
     private final String text;

@@ -1,11 +1,14 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.Avoided;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -35,6 +38,7 @@ public final class Liveness {
     private static final class Link {
         private State state = State.CONNECTING;
         private long heardAt;
+        private OptionalLong brokeAt = OptionalLong.empty();
 
         Link(long now) {
             heardAt = now;
@@ -49,6 +53,8 @@ public final class Liveness {
     private final ArrayDeque<Pause> pauses = new ArrayDeque<>();
 
     private Set<DeviceId> slowDevices = Set.of();
+    private Avoided avoided = Avoided.NONE;
+    private Set<ServerId> alive = Set.of();
     private boolean ticking;
     private long dueAt;
 
@@ -73,7 +79,11 @@ public final class Liveness {
      * A server's silence counts from the first call.
      */
     public void connecting(ServerId server, long now) {
-        link(server, now).state = State.CONNECTING;
+        Link link = link(server, now);
+        if (link.state == State.UP) {
+            link.brokeAt = OptionalLong.of(now);
+        }
+        link.state = State.CONNECTING;
     }
 
     /** Records a failed connection attempt, for example because no process listens. */
@@ -117,6 +127,41 @@ public final class Liveness {
     /** Whether the metadata group has marked a device as slow. */
     public boolean slow(DeviceId device) {
         return !slowDevices.isEmpty() && slowDevices.contains(device);
+    }
+
+    /**
+     * Records the metadata leader's judgment of the cluster.
+     *
+     * @param alive the servers that have a session; none if the leader does not say what to avoid
+     */
+    @Internal
+    public void judged(Avoided avoided, Set<ServerId> alive) {
+        this.avoided = avoided;
+        this.alive = alive;
+    }
+
+    /** Whether the metadata leader has found a server to be impaired. */
+    @Internal
+    public boolean impaired(ServerId server) {
+        return !avoided.servers().isEmpty() && avoided.servers().contains(server);
+    }
+
+    /** Whether other files have filled the file system of a device. */
+    boolean hasFullFileSystem(DeviceId device) {
+        return !avoided.fullDevices().isEmpty() && avoided.fullDevices().contains(device);
+    }
+
+    /** Whether the metadata leader hears from a server, and would report its faults. */
+    boolean isJudged(ServerId server) {
+        return alive.contains(server);
+    }
+
+    /** Whether the link to a server is down, or has broken within {@code time}. */
+    boolean brokeWithin(ServerId server, long time, long now) {
+        Link link = links.get(server);
+        return link != null
+                && (link.state != State.UP
+                        || (link.brokeAt.isPresent() && now - link.brokeAt.getAsLong() < time));
     }
 
     /** Whether a connection attempt is in progress. */

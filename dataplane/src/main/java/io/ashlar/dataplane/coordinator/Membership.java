@@ -28,7 +28,7 @@ final class Membership {
     private final ExtentState state;
     private final Writes writes;
     private final Flushes flushes;
-    private final SlowDeviceRule slowDevice;
+    private final AvoidanceRule avoidance;
     private final SlowMirrors slow = new SlowMirrors();
     private final MirrorBackoff full = new MirrorBackoff(INITIAL_BACKOFF, MAX_BACKOFF);
 
@@ -37,6 +37,7 @@ final class Membership {
 
     private final Set<MirrorId> lost = new HashSet<>();
     private Command.@Nullable MemberChange proposed;
+    private boolean trustsOwnLink;
 
     /** Members whose removal waits for a fresh reply from another member. */
     private final Map<MirrorId, Due> leaving = new HashMap<>();
@@ -47,11 +48,11 @@ final class Membership {
      */
     private record Due(LeaveReason why, long since) {}
 
-    Membership(ExtentState state, Writes writes, Flushes flushes, SlowDeviceRule slowDevice) {
+    Membership(ExtentState state, Writes writes, Flushes flushes, AvoidanceRule avoidance) {
         this.state = state;
         this.writes = writes;
         this.flushes = flushes;
-        this.slowDevice = slowDevice;
+        this.avoidance = avoidance;
     }
 
     /** Marks a member for removal because its device failed or lost data. */
@@ -86,7 +87,7 @@ final class Membership {
      * backoff, unless clients wait for it.
      */
     boolean admits(MirrorSession target, long laggedAt) {
-        return !slowDevice.keepsOut(target)
+        return !avoidance.keepsOut(target)
                 && ((gone.over(target.mirror(), state.now())
                                 && slow.mayJoin(target.mirror(), laggedAt, state.now()))
                         || state.lacksCopies());
@@ -114,7 +115,7 @@ final class Membership {
      * previous reply (H22).
      */
     void removeIfDue() {
-        if (!mayRemove()) {
+        if (!mayRemove() || suspectsOwnLink()) {
             return;
         }
         for (MirrorSession session : state.required()) {
@@ -138,6 +139,34 @@ final class Membership {
                 return;
             }
         }
+    }
+
+    /**
+     * Whether the coordinator's own link is the likely fault: it has lost contact with every member
+     * on another server, although there are several, and the metadata leader finds them healthy.
+     * Removing them would leave the only copy on the faulty server.
+     */
+    boolean suspectsOwnLink() {
+        if (trustsOwnLink) {
+            return false;
+        }
+        for (MirrorSession session : state.required()) {
+            if (state.member(session) && !session.local() && !isOutOfContact(session)) {
+                return false;
+            }
+        }
+        return state.copies(session -> !session.local()) > 1;
+    }
+
+    /** Turns {@link #suspectsOwnLink} off, because no other server has taken the volume. */
+    void trustOwnLink() {
+        trustsOwnLink = true;
+    }
+
+    private boolean isOutOfContact(MirrorSession member) {
+        return state.detector.hasLinkTrouble(member)
+                && !lost.contains(member.mirror())
+                && !holdsEverything(member, LeaveReason.UNREACHABLE);
     }
 
     private boolean mayRemove() {
@@ -210,8 +239,9 @@ final class Membership {
                 if (slow(session)) {
                     yield Optional.of(LeaveReason.SLOW);
                 }
-                if (slowDevice.mustLeave(session)) {
-                    yield Optional.of(LeaveReason.SLOW_DEVICE);
+                Optional<LeaveReason> avoided = avoidance.whyLeave(session);
+                if (avoided.isPresent()) {
+                    yield avoided;
                 }
                 // A retiring mirror is removed only once its replacement is in sync, so that moving
                 // a mirror never lowers redundancy, and once no block depends on it (H39).
@@ -262,14 +292,16 @@ final class Membership {
     private boolean holdsEverything(MirrorSession session, LeaveReason why) {
         return session.ready()
                 && !session.suspect()
-                && (why == LeaveReason.RETIRING ? keepsUp(session) : writes.hasAll(session))
+                && (why == LeaveReason.RETIRING || why == LeaveReason.IMPAIRED_SERVER
+                        ? keepsUp(session)
+                        : writes.hasAll(session))
                 && session.readLeaseValid(state.now())
                 && session.silentFor(state.now()) <= state.timing.stallLimit();
     }
 
     /**
      * Whether the mirror lags by no more than the stall limit. Writes continue while another mirror
-     * retires, so this one may never have all of them at once.
+     * retires or is merely impaired, so this one may never have all of them at once.
      */
     private boolean keepsUp(MirrorSession session) {
         return state.now() - writes.lacksSince(session) <= state.timing.stallLimit();

@@ -247,8 +247,7 @@ final class Reads {
                 int late =
                         read.wasLateAt(session)
                                 ? 2
-                                : session.slowForReads(now, state.timing)
-                                                || state.onSlowDevice(session)
+                                : session.slowForReads(now, state.timing) || state.isSlow(session)
                                         ? 1
                                         : 0;
                 int here = late * LATE + (session.local() ? 0 : 1 + session.reading());

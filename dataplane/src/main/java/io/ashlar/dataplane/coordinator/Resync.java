@@ -505,7 +505,7 @@ final class Resync {
                 .filter(part -> part.blocks() > 0)
                 .min(
                         Comparator.comparingInt((Part part) -> -part.blocks())
-                                .thenComparing(part -> state.onSlowDevice(part.source()))
+                                .thenComparing(part -> state.isSlow(part.source()))
                                 .thenComparing(
                                         part -> asSource(part.source()),
                                         ResyncSource.forPage(page)))
@@ -719,7 +719,7 @@ final class Resync {
 
     /** Whether clients would outrun a target on a slow device that may join. */
     boolean throttlesWrites() {
-        return state.onSlowDevice(target) && fallsBehind() && membership.admits(target, laggedAt);
+        return state.isSlow(target) && fallsBehind() && membership.admits(target, laggedAt);
     }
 
     /**

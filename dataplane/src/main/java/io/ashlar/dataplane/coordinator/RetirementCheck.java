@@ -66,7 +66,7 @@ final class RetirementCheck {
             ResyncThrottle throttle) {
         return state.sessions().stream()
                 .filter(session -> state.stays(session) && state.canServeReads(session))
-                .min(Comparator.comparing(state::onSlowDevice).thenComparing(s -> !s.local()))
+                .min(Comparator.comparing(state::isSlow).thenComparing(s -> !s.local()))
                 .map(member ->
                         new RetirementCheck(state, writes, repair, budget, throttle, member));
     }

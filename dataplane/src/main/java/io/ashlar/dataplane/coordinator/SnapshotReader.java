@@ -66,6 +66,12 @@ public final class SnapshotReader implements BlockSource {
         default boolean slow(DeviceId device) {
             return false;
         }
+
+        /** Whether reads should avoid a server. */
+        @Internal
+        default boolean impaired(ServerId server) {
+            return false;
+        }
     }
 
     /** After this long without a reply, the query is also sent to another mirror. */
@@ -317,7 +323,7 @@ public final class SnapshotReader implements BlockSource {
         long page = query.range.first() / Blocks.PER_PAGE;
         return Comparator.comparing((LocationRow at) -> avoided.containsKey(at.mirror()))
                 .thenComparing(at -> !extent.inSync().contains(at.mirror()))
-                .thenComparing(at -> port.slow(at.device()))
+                .thenComparing(at -> port.slow(at.device()) || port.impaired(at.server()))
                 .thenComparing(at -> !at.server().equals(self))
                 .thenComparingInt(at -> inFlight.getOrDefault(at.mirror(), 0))
                 .thenComparingInt(

@@ -483,6 +483,18 @@ public final class VolumeCoordinator {
                         .anyMatch(location -> alive(view, location));
     }
 
+    /** Whether an extent keeps its mirrors on other servers, because this one may be at fault. */
+    @Internal
+    public boolean suspectsOwnLink() {
+        return extents.stream().anyMatch(ExtentCoordinator::suspectsOwnLink);
+    }
+
+    /** Lets the extents remove all mirrors on other servers, if they do not answer. */
+    @Internal
+    public void trustOwnLink() {
+        extents.forEach(ExtentCoordinator::trustOwnLink);
+    }
+
     /**
      * Whether {@link #replanned} should be called periodically, because snapshots are planned or
      * mirrors are moving or missing.

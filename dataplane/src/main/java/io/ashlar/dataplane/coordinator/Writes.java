@@ -56,6 +56,9 @@ final class Writes {
 
         /** Whether new changes must wait until a resync target has appended earlier ones. */
         boolean awaitsTarget();
+
+        /** Whether a change of this cost should wait, although a mirror has no space for it. */
+        boolean awaitsRemovalOfFull(long cost);
     }
 
     private final ExtentState state;
@@ -152,7 +155,11 @@ final class Writes {
             queued.add(asked);
             return true;
         }
-        SpaceCheck.Verdict space = SpaceCheck.verdict(state.required(), SpaceCheck.cost(change));
+        long cost = SpaceCheck.cost(change);
+        SpaceCheck.Verdict space = SpaceCheck.verdict(state.required(), cost);
+        if (space == SpaceCheck.Verdict.FULL && listener.awaitsRemovalOfFull(cost)) {
+            space = SpaceCheck.Verdict.UNKNOWN;
+        }
         switch (space) {
             case FITS -> sequence(change, asked.reply());
             case UNKNOWN -> {

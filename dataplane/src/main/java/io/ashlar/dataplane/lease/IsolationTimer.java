@@ -3,8 +3,8 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.dataplane.message.Timing;
 
 /**
- * Measures how long a coordinator has been unable to reach any of its mirrors although the servers
- * of those mirrors are alive. After a timeout, the coordinator should give up its lease, because
+ * Measures how long a coordinator has been unable to reach its mirrors although the servers of
+ * those mirrors are alive. After a timeout, the coordinator should give up its lease, because
  * another server may be able to reach them.
  */
 final class IsolationTimer {
@@ -20,6 +20,10 @@ final class IsolationTimer {
      */
     static long timeout(Timing timing) {
         return TERMS * timing.term();
+    }
+
+    boolean isRunning() {
+        return isolated;
     }
 
     /** Resets the timer because a mirror is reachable again. */

@@ -16,6 +16,7 @@ import io.ashlar.dataplane.coordinator.VolumeCoordinator;
 import io.ashlar.dataplane.forward.ClaimTable;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
@@ -86,6 +87,7 @@ public final class ServedEpoch {
     private final Optional<CloneParent> cloneParent;
     private final Optional<RateLimit> limit;
     private final IsolationTimer isolation = new IsolationTimer();
+    private final IsolationTimer ownLinkFault = new IsolationTimer();
     private final Set<Attachment> attachments = new LinkedHashSet<>();
     private final ClientLocality locality;
     private final NamedSnapshots snapshots = new NamedSnapshots();
@@ -357,9 +359,11 @@ public final class ServedEpoch {
                                 server -> context.isSelf(server) || context.port().up(server)));
     }
 
-    /** Whether no mirror has been reachable for too long, although other servers may reach one. */
+    /** Whether the mirrors have been unreachable for too long, although others may reach them. */
     boolean staysIsolated(VolumeView view) {
-        return isolation.lasts(coordinator.cutOff(view), context.local().timing(), context.now());
+        Timing timing = context.local().timing();
+        return isolation.lasts(coordinator.cutOff(view), timing, context.now())
+                || ownLinkFault.lasts(coordinator.suspectsOwnLink(), timing, context.now());
     }
 
     // ---- metadata changes and timers ----
@@ -399,6 +403,9 @@ public final class ServedEpoch {
     private void doTick() {
         copies.renew(coordinator.needsCopyBandwidth() || needsOrigin(), context.now());
         coordinator.tick();
+        if (ownLinkFault.isRunning() && !coordinator.suspectsOwnLink()) {
+            ownLinkFault.reset(); // the timer is not polled while all is healthy
+        }
         if (serving()) {
             cloneParent.ifPresent(from -> from.tick(this::beginFlatten));
             logIfWritesWait();

@@ -29,6 +29,9 @@ public final class VolumeHost {
     /** Limits the backoff after failed handovers to 64 times the delay. */
     private static final int MAX_FAILED_HANDOVERS = 6;
 
+    /** A lease that returns within this time after it was given up is not given up again. */
+    private static final long YIELD_MEMORY_NANOS = Duration.ofSeconds(30).toNanos();
+
     /** A client that is attaching through the given server. */
     private record Waiter(ServerId through, Reply<Route> reply) {}
 
@@ -79,6 +82,9 @@ public final class VolumeHost {
 
     /** The lease is not requested before this time, because no mirror was reachable from here. */
     private long yieldUntil;
+
+    /** Whether the lease was ever given up for that reason. */
+    private boolean yielded;
 
     /** Present from the grant until the coordinator steps down. */
     private Optional<ServedEpoch> epoch = Optional.empty();
@@ -288,6 +294,9 @@ public final class VolumeHost {
         }
         ServedEpoch next = new ServedEpoch(context, watcher, new Owner(), granted, view, cipher);
         epoch = Optional.of(next);
+        if (yielded && context.now() - yieldUntil < YIELD_MEMORY_NANOS) {
+            next.coordinator().trustOwnLink(); // no other server has done better
+        }
         next.begin(view);
     }
 
@@ -309,7 +318,8 @@ public final class VolumeHost {
             // Give up the lease. Otherwise this server would keep it for as long as it runs,
             // without being able to serve any client.
             yieldUntil = context.now() + IsolationTimer.timeout(context.local().timing());
-            current.stepDown("none of its mirrors can be reached from this server");
+            yielded = true;
+            current.stepDown("its mirrors on other servers cannot be reached from this server");
             return;
         }
         deleted = view.volume().deleted();

@@ -215,6 +215,8 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     private void heartbeatReceived(FrameType frame) {
         if (frame == FrameType.PING) {
             sendHeartbeat(FrameType.PONG);
+        } else {
+            link.ifPresent(handler::ponged);
         }
     }
 
@@ -392,6 +394,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         @Override
         public void beat() {
             if (open && called.isPresent()) {
+                link.ifPresent(handler::pinging);
                 sendHeartbeat(FrameType.PING);
             }
         }

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.net;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
@@ -62,6 +63,12 @@ public final class LinkMetrics {
     void sent(int frames, long bytes) {
         framesOut.inc(frames);
         bytesOut.inc(bytes);
+    }
+
+    /** Returns the bytes that all links have sent and received. */
+    @Internal
+    public long transferredBytes() {
+        return bytesIn.getCount() + bytesOut.getCount();
     }
 
     void linkUp() {

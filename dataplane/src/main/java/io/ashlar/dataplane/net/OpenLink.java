@@ -5,6 +5,7 @@ import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollSocketChannel;
 
 /** A link that has completed its hello exchange. Confined to its event loop. */
 final class OpenLink<S> implements PeerLink<S> {
@@ -59,6 +60,13 @@ final class OpenLink<S> implements PeerLink<S> {
     @Override
     public boolean grantsClaims() {
         return version >= WireCodec.CLAIM_VERSION;
+    }
+
+    @Override
+    public long retransmissions() {
+        return channel instanceof EpollSocketChannel socket && socket.isActive()
+                ? socket.tcpInfo().totalRetrans()
+                : 0;
     }
 
     @Override

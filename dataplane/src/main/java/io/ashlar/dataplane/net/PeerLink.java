@@ -50,6 +50,12 @@ public interface PeerLink<S> {
         return false;
     }
 
+    /** Returns how many TCP segments this side has retransmitted; 0 if that is unknown. */
+    @Internal
+    default long retransmissions() {
+        return 0;
+    }
+
     /**
      * Closes the link. No more messages are delivered, and {@code down} follows after this call.
      */

@@ -66,6 +66,7 @@ import io.ashlar.dataplane.server.device.ScrubReports;
 import io.ashlar.dataplane.server.metrics.CoordinatorMetrics;
 import io.ashlar.dataplane.server.metrics.DeviceMonitor;
 import io.ashlar.dataplane.server.metrics.ServerMetrics;
+import io.ashlar.dataplane.server.probe.Prober;
 import io.ashlar.dataplane.server.recovery.DeviceGenerations;
 import io.ashlar.dataplane.server.recovery.GarbageCollection;
 import io.ashlar.dataplane.server.recovery.HostedMirrors;
@@ -285,6 +286,12 @@ public final class StorageServer implements AutoCloseable {
                 };
         readAddresses.run();
         ReachabilityCheck reach = closing(new ReachabilityCheck(config.server(), dial::apply));
+        Prober prober =
+                closing(
+                        new Prober(
+                                endpoint,
+                                addresses::known,
+                                server -> reach.recheck(server, System.nanoTime())));
         ServerMetrics serverMetrics = new ServerMetrics(metrics, shards, nbd::totals);
         Reconnections reconnections = new Reconnections(nbd::reconnect);
 
@@ -381,6 +388,7 @@ public final class StorageServer implements AutoCloseable {
                                         .withGrowth(serverMetrics.growth())
                                         .withNbd(config.security().reported())
                                         .withNvmeOpen(nvmeOpen)
+                                        .withProbes(prober.report())
                                         .withCompressing(
                                                 devices.stores().stream()
                                                         .anyMatch(LogStore::compressing))

@@ -26,6 +26,7 @@ import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -239,6 +240,16 @@ public final class Shard implements AutoCloseable {
     /** Sets the devices that this shard's coordinators use only as a last resort. */
     public void avoidForReads(Set<DeviceId> slow) {
         liveness.slowDevices(slow);
+    }
+
+    /** See {@link Liveness#judged}. */
+    @Internal
+    public void avoid(Avoided avoided, Set<ServerId> alive) {
+        liveness.judged(avoided, alive);
+    }
+
+    boolean isImpaired(ServerId server) {
+        return !server.equals(local.server()) && liveness.impaired(server);
     }
 
     boolean isSlow(DeviceId device) {

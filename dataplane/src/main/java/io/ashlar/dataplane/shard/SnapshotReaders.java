@@ -108,6 +108,11 @@ final class SnapshotReaders {
         }
 
         @Override
+        public boolean impaired(ServerId server) {
+            return shard.isImpaired(server);
+        }
+
+        @Override
         public void refresh() {
             if (!refreshing) {
                 refreshing = true;

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests an extent with three mirrors, of which B is on a slow device. */
-final class SlowDeviceRuleTest {
+final class AvoidanceRuleTest {
 
     private static final VolumePolicy DEFAULT = new VolumePolicy(3, 1);
 

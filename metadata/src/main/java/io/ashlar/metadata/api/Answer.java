@@ -11,6 +11,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -211,14 +212,26 @@ public sealed interface Answer {
      * @param usage the space allocated on each device, in the order of {@code devices}
      * @param reports the last heartbeat report of each live server, if details were requested
      * @param problems the problems of servers and schedules, if details were requested
+     * @param avoided what coordinators should avoid; empty if the leader runs an earlier version
      */
     record Servers(
             List<ServerRow> servers,
             List<DeviceRow> devices,
             List<Usage> usage,
             Map<ServerId, ServerReport> reports,
-            List<Problem> problems)
+            List<Problem> problems,
+            Optional<Avoided> avoided)
             implements Answer {
+
+        /** Creates the answer of a leader that does not say what to avoid. */
+        public Servers(
+                List<ServerRow> servers,
+                List<DeviceRow> devices,
+                List<Usage> usage,
+                Map<ServerId, ServerReport> reports,
+                List<Problem> problems) {
+            this(servers, devices, usage, reports, problems, Optional.empty());
+        }
 
         /** Returns the sorted names of the servers that report a lower feature level. */
         public List<String> below(int abilities) {

@@ -5,6 +5,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
+import io.ashlar.metadata.catalog.rules.LeaseAvoidance;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -24,13 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Tracks requests to hand a volume over to another server. The leader passes each request to the
  * lease holder in the answer to its next heartbeat. A server that is draining or in maintenance
- * mode is told to hand over all its volumes.
+ * mode is told to hand over all its volumes, and an impaired one those that others can serve.
  *
  * <p>Requests are kept only in the leader's memory, so they are lost if the leader changes. The
  * requester therefore repeats its request until the lease holder has released the lease. The tables
@@ -91,6 +93,11 @@ public final class Handovers {
             throw Refusal.conflict(
                     "server '%s' is in maintenance mode; choose another".formatted(to));
         }
+        if (!to.equals(from) && LeaseAvoidance.forbids(tables, observed.view(), volume, to)) {
+            throw Refusal.conflict(
+                    "server '%s' is impaired or cut off, as 'ashlar explain' shows; choose another"
+                            .formatted(to));
+        }
         KeyHolders.check(observed.reports(), volume, to);
         return new Answer.Handover(volume.id(), volume.lease().epoch(), from, to);
     }
@@ -108,6 +115,8 @@ public final class Handovers {
         List<ServerRow> eligible =
                 candidates(tables, observed, from)
                         .filter(row -> KeyHolders.canServe(observed.reports(), volume, row.id()))
+                        .filter(row ->
+                                !LeaseAvoidance.forbids(tables, observed.view(), volume, row.id()))
                         .toList();
         return new CoordinatorChoice(volume.id(), Optional.empty(), mirrors).best(eligible);
     }
@@ -146,22 +155,31 @@ public final class Handovers {
                 .get(holder)
                 .filter(row -> row.draining() || row.inMaintenance())
                 .isPresent()) {
-            leaving(tables, observed, holder).forEach(handovers::add);
+            leaving(tables, observed, holder, _ -> true).forEach(handovers::add);
+        } else if (LeaseAvoidance.isAvoided(observed.view(), holder)) {
+            leaving(
+                            tables,
+                            observed,
+                            holder,
+                            volume ->
+                                    LeaseAvoidance.forbids(tables, observed.view(), volume, holder))
+                    .forEach(handovers::add);
         }
         return handovers;
     }
 
     /**
-     * Returns handovers for the volumes of a draining server that have no explicit request. It
-     * skips the leases of the server's earlier processes and the volumes without a target, which
+     * Returns handovers for those volumes of a server that must move, and have no explicit request.
+     * It skips the leases of the server's earlier processes and the volumes without a target, which
      * would otherwise use up the limit in every heartbeat.
      */
-    private Stream<Answer.Handover> leaving(TablesView tables, Observed observed, ServerId holder) {
+    private Stream<Answer.Handover> leaving(
+            TablesView tables, Observed observed, ServerId holder, Predicate<VolumeRow> moves) {
         if (candidates(tables, observed, holder).findAny().isEmpty()) {
             return Stream.empty();
         }
         return LeaseRule.heldBy(tables, holder)
-                .filter(v -> !wanted.containsKey(v.id()))
+                .filter(v -> !wanted.containsKey(v.id()) && moves.test(v))
                 .flatMap(v ->
                         target(tables, observed, v, holder)
                                 .map(to ->

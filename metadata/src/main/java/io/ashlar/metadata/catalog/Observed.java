@@ -4,6 +4,7 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
 import java.util.List;
@@ -22,13 +23,15 @@ import java.util.Set;
  * @param underWay the space on each device that is set aside for volumes whose creation has not
  *     been applied yet
  * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first check
+ * @param impairments the servers and metadata peers that work much worse than the others
  */
 public record Observed(
         Map<ServerId, ServerReport> reports,
         Set<ServerId> cutOff,
         Map<String, Integer> levels,
         Map<DeviceId, Usage> underWay,
-        long nowMillis) {
+        long nowMillis,
+        Impairments impairments) {
 
     /** The observations of a newly elected leader. */
     public static final Observed NOTHING = new Observed(Map.of(), Set.of(), Map.of());
@@ -39,6 +42,16 @@ public record Observed(
         cutOff = Set.copyOf(cutOff);
         levels = Map.copyOf(levels);
         underWay = Map.copyOf(underWay);
+    }
+
+    /** Creates observations without impairments. */
+    public Observed(
+            Map<ServerId, ServerReport> reports,
+            Set<ServerId> cutOff,
+            Map<String, Integer> levels,
+            Map<DeviceId, Usage> underWay,
+            long nowMillis) {
+        this(reports, cutOff, levels, underWay, nowMillis, Impairments.NONE);
     }
 
     /** Creates observations without the time. */
@@ -59,7 +72,7 @@ public record Observed(
     }
 
     Observed with(Map<DeviceId, Usage> making) {
-        return new Observed(reports, cutOff, levels, making, nowMillis);
+        return new Observed(reports, cutOff, levels, making, nowMillis, impairments);
     }
 
     /**
@@ -72,6 +85,7 @@ public record Observed(
     }
 
     LeaderView view(List<String> peers, long clockMillis) {
-        return new LeaderView(peers, levels, reports, cutOff, underWay, nowMillis, clockMillis);
+        return new LeaderView(
+                peers, levels, reports, cutOff, underWay, nowMillis, clockMillis, impairments);
     }
 }

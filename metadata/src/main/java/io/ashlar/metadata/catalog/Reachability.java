@@ -5,8 +5,11 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.health.ImpairmentDetector;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.KnownSizes;
+import io.ashlar.metadata.model.ProbeReport;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -139,6 +142,20 @@ public final class Reachability {
                 report.abilities(),
                 report.masterKeys(),
                 report.load());
+    }
+
+    /** Returns the servers that work much worse than the others. */
+    @Internal
+    public synchronized Impairments impairments(TablesView tables) {
+        List<ServerRow> servers = tables.servers().rows();
+        Map<ServerId, ProbeReport> probes = new HashMap<>();
+        for (ServerRow row : servers) {
+            Optional.ofNullable(lastReports.get(row.id()))
+                    .filter(last -> last.nonce == row.nonce())
+                    .flatMap(last -> last.report.load().probes())
+                    .ifPresent(report -> probes.put(row.id(), report));
+        }
+        return ImpairmentDetector.find(servers, probes);
     }
 
     /** Returns the live servers that are partitioned from most of the others. */

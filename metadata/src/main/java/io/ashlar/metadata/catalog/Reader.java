@@ -239,7 +239,8 @@ public final class Reader {
                         .map(device -> tables.usage().get(device.id()).orElse(Usage.NONE))
                         .toList(),
                 details ? group.observed().reports() : Map.of(),
-                details ? problems(tables, group.observed()) : List.of());
+                details ? problems(tables, group.observed()) : List.of(),
+                Optional.of(group.view().avoided()));
     }
 
     /** Returns the problems of servers and schedules. */

@@ -87,7 +87,7 @@ final class RepairSpace {
             if (stopped.isEmpty()) {
                 return;
             }
-            Set<DeviceId> missing = new Availability(tables, leader.cutOff()).missing();
+            Set<DeviceId> missing = new Availability(tables, leader).missing();
             for (LocationRow at : stopped) {
                 ExtentRow row = tables.extents().require(at.extent());
                 boolean awaited = Availability.writesWait(tables, row, missing);

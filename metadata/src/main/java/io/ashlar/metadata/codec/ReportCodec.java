@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.HostKeyStatus;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.NbdSecurity;
+import io.ashlar.metadata.model.ProbeReport;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
@@ -112,6 +113,9 @@ final class ReportCodec {
         load.nbd()
                 .map(nbd -> RecordMapper.encode(nbd, HealthMessages.NbdSecurity.class))
                 .ifPresent(p::setNbd);
+        load.probes()
+                .map(probes -> RecordMapper.encode(probes, HealthMessages.ProbeReport.class))
+                .ifPresent(p::setProbes);
         if (!load.demand().equals(SpaceDemand.NONE)) {
             p.setDemand(RecordMapper.encode(load.demand(), Space.SpaceDemand.class));
         }
@@ -181,7 +185,10 @@ final class ReportCodec {
                         ? Optional.of(RecordMapper.decode(p.getNbd(), NbdSecurity.class))
                         : Optional.empty(),
                 new HostKeyStatus(p.getHostKeyChanges(), p.getUnreadableHostKeys()),
-                p.getNvmeOpen());
+                p.getNvmeOpen(),
+                p.hasProbes()
+                        ? Optional.of(RecordMapper.decode(p.getProbes(), ProbeReport.class))
+                        : Optional.empty());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

@@ -72,6 +72,30 @@ public enum ProblemKind {
             Subject.SERVER,
             "AshlarDeviceSlow",
             "operate/recovery.md#a-device-is-slow"),
+    FAULTY_LINK(
+            "faulty-link",
+            Severity.DEGRADED,
+            Subject.SERVER,
+            "AshlarServerImpaired",
+            "operate/recovery.md#a-server-is-impaired"),
+    CPU_STARVED(
+            "cpu-starved",
+            Severity.DEGRADED,
+            Subject.SERVER,
+            "AshlarServerImpaired",
+            "operate/recovery.md#a-server-is-impaired"),
+    PATH_MTU(
+            "path-mtu",
+            Severity.DEGRADED,
+            Subject.NONE,
+            "AshlarServerImpaired",
+            "operate/recovery.md#a-server-is-impaired"),
+    SLOW_PEER(
+            "slow-peer",
+            Severity.DEGRADED,
+            Subject.PEER,
+            "AshlarServerImpaired",
+            "operate/recovery.md#a-server-is-impaired"),
     UNREADABLE(
             "block-unreadable",
             Severity.AT_RISK,

@@ -31,6 +31,8 @@ import java.util.function.Consumer;
  * @param nbd what it demands of NBD clients; empty if it runs an earlier version
  * @param nvmeOpen whether it admits NVMe hosts that have no key; false if it runs an earlier
  *     version
+ * @param probes what it has measured of its links and processors; empty if it runs an earlier
+ *     version
  */
 @Internal
 public record ServerLoad(
@@ -48,7 +50,8 @@ public record ServerLoad(
         boolean compressing,
         Optional<NbdSecurity> nbd,
         HostKeyStatus hostKeys,
-        boolean nvmeOpen) {
+        boolean nvmeOpen,
+        Optional<ProbeReport> probes) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -103,7 +106,8 @@ public record ServerLoad(
                 false,
                 Optional.empty(),
                 HostKeyStatus.NONE,
-                false);
+                false,
+                Optional.empty());
     }
 
     /** Returns a copy with these latencies. */
@@ -181,6 +185,11 @@ public record ServerLoad(
         return copy(load -> load.nvmeOpen = next);
     }
 
+    /** Returns a copy with these results of probes. */
+    public ServerLoad withProbes(ProbeReport next) {
+        return copy(load -> load.probes = Optional.of(next));
+    }
+
     private ServerLoad copy(Consumer<Draft> change) {
         Draft load = new Draft(this);
         change.accept(load);
@@ -199,7 +208,8 @@ public record ServerLoad(
                 load.compressing,
                 load.nbd,
                 load.hostKeys,
-                load.nvmeOpen);
+                load.nvmeOpen,
+                load.probes);
     }
 
     /** The components that a copy can change. */
@@ -219,6 +229,7 @@ public record ServerLoad(
         Optional<NbdSecurity> nbd;
         HostKeyStatus hostKeys;
         boolean nvmeOpen;
+        Optional<ProbeReport> probes;
 
         Draft(ServerLoad load) {
             devices = load.devices;
@@ -236,6 +247,7 @@ public record ServerLoad(
             nbd = load.nbd;
             hostKeys = load.hostKeys;
             nvmeOpen = load.nvmeOpen;
+            probes = load.probes;
         }
     }
 }

@@ -18,4 +18,15 @@ public final class SlowDeviceLimits {
     public static int requiredCopies(VolumePolicy policy) {
         return Math.max(MIN_COPIES, Math.max(policy.minInSync(), policy.minCopies()));
     }
+
+    /**
+     * Whether a coordinator does without the mirrors of an extent that are on avoided devices.
+     *
+     * @param copies the extent's copies on other devices
+     * @param flattening whether the volume copies the data of its parent snapshot
+     */
+    public static boolean allowKeepingOut(
+            VolumePolicy policy, ExtentRow extent, int copies, boolean flattening) {
+        return copies >= requiredCopies(policy) && extent.retiring().isEmpty() && !flattening;
+    }
 }

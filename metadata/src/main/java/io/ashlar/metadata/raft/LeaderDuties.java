@@ -27,6 +27,7 @@ import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.raft.leader.AgendaUpdater;
@@ -48,6 +49,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,6 +64,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -137,6 +140,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private Optional<LiveTables> tables = Optional.empty();
     private final GroupEventLogger groupEvents = new GroupEventLogger();
     private final Map<ServerId, Long> ended = new HashMap<>();
+    private Set<String> impairedHosts = Set.of();
     private long ledTerm = -1;
 
     private String failure = "";
@@ -150,7 +154,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.sessions = new Sessions(config.sessionTerm());
         this.backlog = new LogLagDetector(config.sessionTerm().toNanos() / 4);
         this.timer = new DutyTimer(config.sessionTerm());
-        this.slowLeader = new SlowLeaderTransfer(config.id());
+        this.slowLeader = new SlowLeaderTransfer(config.id(), config.self().address());
         this.agenda = new AgendaUpdater(config.id());
         this.levels =
                 new PeerFeatureLevels(
@@ -407,13 +411,14 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             jobs.restart();
             reachability.restart();
             slowDevices.restart();
+            impairedHosts = Set.of();
             levels.restart();
             agenda.restart();
             slowLeader.restart(System.nanoTime());
         }
         Division division = member().orElseThrow();
         long now = System.nanoTime();
-        slowLeader.poll(server.orElseThrow(), division, now);
+        slowLeader.poll(server.orElseThrow(), division, this::isOnImpairedMachine, now);
         if (isApplyStalled(division, now)) {
             sessions.restart();
         }
@@ -540,7 +545,27 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 Reachability.cutOff(view, reports),
                 known,
                 Map.of(),
-                System.currentTimeMillis());
+                System.currentTimeMillis(),
+                impairments(view));
+    }
+
+    private Impairments impairments(TablesView view) {
+        Impairments found = reachability.impairments(view);
+        impairedHosts =
+                found.servers().keySet().stream()
+                        .map(server -> view.servers().require(server).peerAddress())
+                        .filter(address -> !address.isLoopback())
+                        .map(address -> address.host().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.toSet());
+        return found.withSlowPeers(
+                slowLeader.slowPeers().stream()
+                        .filter(peer -> !isOnImpairedMachine(peer))
+                        .flatMap(peer -> Stream.ofNullable(members().named().get(peer)))
+                        .collect(Collectors.toSet()));
+    }
+
+    private boolean isOnImpairedMachine(HostPort peer) {
+        return impairedHosts.contains(peer.host().toLowerCase(Locale.ROOT));
     }
 
     /** Ends the session of a process that has exited. Called on each poll until that is applied. */

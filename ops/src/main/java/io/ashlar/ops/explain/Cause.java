@@ -24,7 +24,7 @@ sealed interface Cause {
     /** The mirror's device is much slower than the others of its class. */
     record DeviceSlow(ServerId server, DeviceId device) implements Cause {}
 
-    /** The mirror is not in sync, and clients do not wait for it, because its device is slow. */
+    /** The mirror is not in sync, because the coordinator avoids its device or its server. */
     record KeptOut(ServerId server, DeviceId device) implements Cause {}
 
     /** The mirror is reachable, but needs a resync. */

@@ -159,8 +159,18 @@ final class CauseFindings {
                     new Finding(
                             extents.worst(),
                             "the mirror on " + server + " is not in sync" + where,
-                            "its device " + cluster.path(device) + " is slow",
-                            "It is updated in the background, and rejoins when the device recovers, the writes end, or another copy is lost."
+                            cluster.impairment(server)
+                                    .orElse(
+                                            "its device "
+                                                    + cluster.path(device)
+                                                    + (cluster.slow(device)
+                                                            ? " is slow"
+                                                            : " is full")),
+                            "It is updated in the background, and rejoins when the %s recovers, the writes end, or another copy is lost."
+                                            .formatted(
+                                                    cluster.impairment(server).isPresent()
+                                                            ? "server"
+                                                            : "device")
                                     + left(),
                             "");
             case Cause.Behind(ServerId server) ->
@@ -169,7 +179,10 @@ final class CauseFindings {
                             "the mirror on " + server + " is not in sync" + where,
                             isReplacement(server)
                                     ? "it is a new mirror that replaces another one"
-                                    : server + " was down or too slow, and missed writes",
+                                    : cluster.impairment(server)
+                                            .orElse(
+                                                    server
+                                                            + " was down or too slow, and missed writes"),
                             stopped ? waits() : copying(server),
                             "");
             case Cause.RolledBack(ServerId server) ->

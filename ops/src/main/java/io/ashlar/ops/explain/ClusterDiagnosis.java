@@ -137,8 +137,15 @@ public final class ClusterDiagnosis {
             case Cause.DeviceFailed(ServerId server, var device) ->
                     only(server, asked, "the device " + cluster.path(device) + " has failed");
             case Cause.Behind(ServerId server) -> only(server, asked, server + " is resyncing");
-            case Cause.KeptOut(ServerId server, _) ->
-                    only(server, asked, "writes do not wait for a slow device of " + server);
+            case Cause.KeptOut(ServerId server, var device) ->
+                    only(
+                            server,
+                            asked,
+                            "writes do not wait for "
+                                    + (cluster.slow(device)
+                                            ? "a slow device of "
+                                            : "the mirrors on ")
+                                    + server);
             case Cause.RolledBack(ServerId server) ->
                     only(server, asked, server + " was rolled back to an older state");
             case Cause.Leaving(ServerId server) ->

@@ -140,6 +140,23 @@ public record ClusterTables(
                 && Optional.ofNullable(devices.get(device)).filter(DeviceRow::slow).isPresent();
     }
 
+    /** The leader's description of a server's fault, if it is impaired. */
+    Optional<String> impairment(ServerId server) {
+        return problems.stream()
+                .filter(problem ->
+                        problem.is(ProblemKind.FAULTY_LINK) || problem.is(ProblemKind.CPU_STARVED))
+                .filter(problem -> problem.subject().equals(server.name()))
+                .map(Problem::message)
+                .findFirst();
+    }
+
+    /** Whether coordinators do without the mirrors at this location, where they can. */
+    boolean avoided(LocationRow at) {
+        return slow(at.device())
+                || hasFullFileSystem(at.device())
+                || impairment(at.server()).isPresent();
+    }
+
     /** Whether the leader warns of this slow device without advising its drain. */
     boolean cannotDrain(ServerId server, DeviceId device) {
         List<Problem> warnings =

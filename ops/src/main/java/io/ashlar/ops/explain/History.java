@@ -25,8 +25,8 @@ public record History(List<NewsRow> news) {
                     last(NewsKind.DEVICE_FAILED, server, cluster.path(device), "");
             case Cause.DeviceSlow(ServerId server, var device) ->
                     last(NewsKind.DEVICE_SLOW, server, cluster.path(device), "");
-            case Cause.KeptOut(ServerId server, var device) ->
-                    last(NewsKind.DEVICE_SLOW, server, cluster.path(device), "");
+            case Cause.KeptOut(ServerId server, _) ->
+                    last(NewsKind.MIRROR_LEFT, server, "", volume);
             case Cause.Behind(ServerId server) -> last(NewsKind.MIRROR_LEFT, server, "", volume);
             case Cause.RolledBack(ServerId server) ->
                     last(NewsKind.DEVICE_ROLLED_BACK, server, "", "");

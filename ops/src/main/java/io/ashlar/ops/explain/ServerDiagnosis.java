@@ -101,9 +101,9 @@ public final class ServerDiagnosis {
         if (cluster.hasFullFileSystem(device)) {
             return new Finding(
                     Urgency.of(ProblemKind.DEVICE_FULL),
-                    what,
+                    "the device " + path + " of " + server + " is full",
                     "other files have filled its file system before the device reached its size",
-                    "Reads still work, and no snapshot is deleted for this. Writes resume when the file system has space.",
+                    "Volumes with two other copies continue without it. The others refuse writes until the file system has space. No snapshot is deleted for this.",
                     "On %s, remove other files from the file system of %s, or enlarge it."
                             .formatted(server, ShellWord.of(path)));
         }

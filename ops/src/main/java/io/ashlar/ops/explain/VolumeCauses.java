@@ -196,10 +196,9 @@ final class VolumeCauses {
             return Optional.empty();
         }
         boolean keptOut =
-                cluster.slow(location.device())
-                        && usable >= SlowDeviceLimits.requiredCopies(view.volume().policy())
-                        && extent.retiring().isEmpty()
-                        && !view.copiesOrigin();
+                cluster.avoided(location)
+                        && SlowDeviceLimits.allowKeepingOut(
+                                view.volume().policy(), extent, usable, view.copiesOrigin());
         return Optional.of(
                 keptOut
                         ? new Cause.KeptOut(location.server(), location.device())

@@ -12,7 +12,10 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.HashSet;
@@ -20,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +81,7 @@ public final class Maintenance {
     }
 
     /**
-     * Refreshes the addresses of the other servers, and the set of slow devices, if they may have
+     * Refreshes the addresses of the other servers, and what coordinators avoid, if they may have
      * changed.
      */
     public void readAddresses() {
@@ -98,8 +102,18 @@ public final class Maintenance {
         if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
             addresses.update(found.servers());
             slow = DeviceRow.slowIds(found.devices());
+            Set<ServerId> alive =
+                    found.servers().stream()
+                            .filter(row -> row.state() == ServerState.ALIVE)
+                            .map(ServerRow::id)
+                            .collect(Collectors.toSet());
             for (Shard shard : shards) {
-                shard.execute(() -> shard.avoidForReads(slow));
+                shard.execute(() -> {
+                    shard.avoidForReads(slow);
+                    shard.avoid(
+                            found.avoided().orElse(Avoided.NONE),
+                            found.avoided().isPresent() ? alive : Set.of());
+                });
             }
             return true;
         }

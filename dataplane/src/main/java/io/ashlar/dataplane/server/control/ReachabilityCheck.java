@@ -87,6 +87,11 @@ public final class ReachabilityCheck implements AutoCloseable {
                 .forEach(n -> attempt(n, now));
     }
 
+    /** Makes the check of a server due, because another connection to it has broken. */
+    public synchronized void recheck(ServerId server, long now) {
+        Optional.ofNullable(targets.get(server)).ifPresent(target -> target.next = now);
+    }
+
     private void attempt(Target target, long now) {
         Attempt attempt = new Attempt(target, now);
         target.attempt = Optional.of(attempt);

@@ -71,7 +71,7 @@ final class ClusterModel {
     ClusterModel(TablesView tables, LeaderView leader) {
         this.tables = tables;
         this.leader = leader;
-        this.availability = new Availability(tables, leader.cutOff());
+        this.availability = new Availability(tables, leader);
         tables.servers().scan(servers::put);
         Map<DeviceId, DeviceFill> fills = DeviceFill.of(leader.reports());
         SpaceRule space = SpaceRule.of(tables, leader);

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
@@ -126,7 +127,7 @@ final class Examination {
             add(VolumeFault.Kind.UNREPORTED, members.unreported());
         }
         if (volume.live()) {
-            examineWrites(members, copies);
+            examineWrites(extent, members, copies);
         }
         marginsKnown &= members.unreported().isEmpty();
         Machines machines = health.machines();
@@ -157,7 +158,7 @@ final class Examination {
         }
     }
 
-    private void examineWrites(ExtentMembers members, Set<ServerId> copies) {
+    private void examineWrites(ExtentRow extent, ExtentMembers members, Set<ServerId> copies) {
         VolumePolicy policy = volume.policy();
         if (copies.size() < policy.minCopies()) {
             add(VolumeFault.Kind.TOO_FEW_COPIES, List.of());
@@ -167,7 +168,11 @@ final class Examination {
         }
         for (LocationRow at : members.trusted().isEmpty() ? members.reachable() : members.kept()) {
             switch (health.space().on(at.device())) {
-                case NO -> add(VolumeFault.Kind.DEVICE_FULL, List.of(at));
+                case NO -> {
+                    if (!leavesWhenFull(extent, at)) {
+                        add(VolumeFault.Kind.DEVICE_FULL, List.of(at));
+                    }
+                }
                 case UNKNOWN -> add(VolumeFault.Kind.WRITES_UNREPORTED, List.of(at));
                 case YES -> {}
             }
@@ -186,6 +191,15 @@ final class Examination {
                 add(VolumeFault.Kind.DEVICE_FULL, List.of(at));
             }
         }
+    }
+
+    /** Whether any coordinator would continue without this member, whose device is full. */
+    private boolean leavesWhenFull(ExtentRow extent, LocationRow member) {
+        LeaderView leader = health.leader();
+        return leader.avoided().fullDevices().contains(member.device())
+                && health.states().availability().canDoWithout(extent, member.mirror())
+                && leader.reports().values().stream()
+                        .allMatch(report -> report.load().probes().isPresent());
     }
 
     /** Adds the mirrors that the tables alone would show as usable, or as resyncing. */

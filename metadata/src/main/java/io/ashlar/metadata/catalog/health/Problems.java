@@ -56,7 +56,7 @@ public final class Problems {
     public Problems(TablesView tables, LeaderView leader) {
         this.tables = tables;
         this.leader = leader;
-        this.availability = new Availability(tables, leader.cutOff());
+        this.availability = new Availability(tables, leader);
     }
 
     /** Describes servers that are unreachable, or that cannot be drained. */
@@ -106,6 +106,7 @@ public final class Problems {
      */
     public List<Problem> ofServersAndSchedules() {
         List<Problem> problems = ofServers();
+        problems.addAll(ImpairmentProblems.find(leader.impairments()));
         tables.devices().rows().stream()
                 .filter(device -> device.slow() && !availability.missing().contains(device.id()))
                 .map(this::slow)

@@ -70,7 +70,7 @@ final class ServerProblems {
     private static Problem fullFileSystem(DeviceRow device) {
         return ProblemKind.DEVICE_FULL.of(
                 device.server() + ":" + device.path(),
-                "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: other files have filled its file system before the device reached its size of %s; remove those files, or enlarge the file system"
+                "device %s of server '%s' is full, so writes fail for its volumes that lack two other copies: other files have filled its file system before the device reached its size of %s; remove those files, or enlarge the file system"
                         .formatted(
                                 device.path(),
                                 device.server(),

@@ -76,8 +76,7 @@ public final class SpaceWaits {
 
     /** Whether the repair of a user's volume finds no space. */
     public static boolean repairWaits(TablesView tables, LeaderView leader) {
-        SpaceWaits waits =
-                new SpaceWaits(tables, leader, new Availability(tables, leader.cutOff()));
+        SpaceWaits waits = new SpaceWaits(tables, leader, new Availability(tables, leader));
         List<ExtentRow> lacking = waits.lackingMirrors();
         if (!lacking.isEmpty()) {
             waits.addRepairs(lacking, SpaceRule.of(tables, leader));

@@ -69,7 +69,7 @@ public final class CopyWatch {
         page.forEach(settled::remove);
         settled.forEach(extent -> forget(extent, now));
         if (!page.isEmpty()) {
-            Availability availability = new Availability(tables, observed.cutOff());
+            Availability availability = new Availability(tables, observed.view());
             Set<VolumeId> blocked = blocked(tables, observed);
             for (ExtentId extent : page) {
                 ExtentRow row = tables.extents().require(extent);

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.LeaseAvoidance;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -53,8 +54,20 @@ final class LeasePlans {
         KeyHolders.check(leader.reports(), volume, c.holder().server());
         if (!c.force()) {
             MaintenancePlans.checkLease(tables, leader, volume, c.holder().server());
+            checkHealth(tables, leader, volume, c.holder().server());
         }
         return new Proposed(new Event.LeaseGranted(c.volume(), lease.epoch(), c.holder(), basis));
+    }
+
+    /** The code is {@code LOCKED}, on which the server forwards its clients' I/O to another. */
+    private static void checkHealth(
+            TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
+        if (LeaseAvoidance.forbids(tables, leader, volume, server)) {
+            throw new Refusal(
+                    ErrorCode.LOCKED,
+                    "server '%s' is impaired or cut off, so another server must coordinate volume '%s': see 'ashlar explain'"
+                            .formatted(server, volume.name()));
+        }
     }
 
     /**

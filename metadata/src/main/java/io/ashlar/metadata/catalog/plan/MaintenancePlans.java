@@ -10,6 +10,7 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.LeaseAvoidance;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -112,7 +113,7 @@ final class MaintenancePlans {
             if (other.inService()
                     && report != null
                     && report.abilities() >= own.abilities()
-                    && !leader.cutOff().contains(other.id())
+                    && !LeaseAvoidance.isAvoided(leader, other.id())
                     && own.unreached().stream().noneMatch(u -> u.server().equals(other.id()))
                     && KeyHolders.canServe(leader.reports(), volume, other.id())) {
                 throw new Refusal(

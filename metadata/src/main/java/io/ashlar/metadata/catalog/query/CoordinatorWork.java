@@ -8,6 +8,7 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.LeaseAvoidance;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -44,7 +45,7 @@ public final class CoordinatorWork {
     public static List<VolumeRow> needingCoordinator(
             TablesView tables, LeaderView leader, ServerId server) {
         Set<VolumeId> snapshotting = withPlannedSnapshots(tables);
-        Availability availability = new Availability(tables, leader.cutOff());
+        Availability availability = new Availability(tables, leader);
         Stream<VolumeRow> unsettled =
                 unsettled(tables, snapshotting)
                         .filter(volume ->
@@ -66,7 +67,7 @@ public final class CoordinatorWork {
      */
     public static Set<ServerId> serversWithWork(TablesView tables, LeaderView leader) {
         Set<VolumeId> snapshotting = withPlannedSnapshots(tables);
-        Availability availability = new Availability(tables, leader.cutOff());
+        Availability availability = new Availability(tables, leader);
         Set<ServerId> servers = new HashSet<>();
         unsettled(tables, snapshotting)
                 .forEach(volume -> {
@@ -150,7 +151,8 @@ public final class CoordinatorWork {
         Predicate<ServerRow> able =
                 row ->
                         availability.has(row.id())
-                                && KeyHolders.canServe(leader.reports(), volume, row.id());
+                                && KeyHolders.canServe(leader.reports(), volume, row.id())
+                                && !LeaseAvoidance.forbids(tables, leader, volume, row.id());
         // Mirrors are placed and moved regardless of which servers have the master key.
         List<ServerRow> candidates =
                 members.stream().anyMatch(able) ? members : tables.servers().rows();

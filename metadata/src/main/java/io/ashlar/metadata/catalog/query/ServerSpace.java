@@ -69,7 +69,7 @@ public final class ServerSpace {
 
     /** Returns the server's out-of-sync mirrors for which writes wait. */
     private static List<MirrorId> awaited(TablesView tables, LeaderView leader, ServerId server) {
-        Set<DeviceId> missing = new Availability(tables, leader.cutOff()).missing();
+        Set<DeviceId> missing = new Availability(tables, leader).missing();
         Stream<ExtentId> refused =
                 leader
                         .reports()

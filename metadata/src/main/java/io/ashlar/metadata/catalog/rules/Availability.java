@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 public final class Availability {
 
     private final TablesView tables;
+    private final Avoided avoided;
     private final Set<ServerId> servers = new HashSet<>();
     private final Set<DeviceId> missing = new HashSet<>();
 
@@ -33,7 +35,17 @@ public final class Availability {
      * @param cutOff live servers that count as down because they are partitioned from the others
      */
     public Availability(TablesView tables, Set<ServerId> cutOff) {
+        this(tables, cutOff, Avoided.NONE);
+    }
+
+    /** Reads the states of all servers and devices, as the leader sees them. */
+    public Availability(TablesView tables, LeaderView leader) {
+        this(tables, leader.cutOff(), leader.avoided());
+    }
+
+    private Availability(TablesView tables, Set<ServerId> cutOff, Avoided avoided) {
         this.tables = tables;
+        this.avoided = avoided;
         for (ServerRow row : tables.servers().rows()) {
             if (row.state() == ServerState.ALIVE && !cutOff.contains(row.id())) {
                 servers.add(row.id());
@@ -83,19 +95,30 @@ public final class Availability {
     }
 
     /**
-     * Whether the coordinator may keep a mirror out of sync on purpose, because its device is slow.
-     * The mirror rejoins when a move of its extent begins.
+     * Whether the coordinator may keep a mirror out of sync on purpose, because it avoids its
+     * device. The mirror rejoins when a move of its extent begins.
      */
     public boolean mayBeKeptOut(ExtentRow extent, MirrorId mirror) {
-        if (extent.inSync().contains(mirror)
-                || !extent.retiring().isEmpty()
-                || !has(mirror)
-                || !Views.device(tables, mirror).slow()) {
+        return !extent.inSync().contains(mirror) && has(mirror) && canDoWithout(extent, mirror);
+    }
+
+    /** Whether a mirror is on an avoided device, and its extent has enough copies on others. */
+    public boolean canDoWithout(ExtentRow extent, MirrorId mirror) {
+        if (!isAvoided(mirror)) {
             return false;
         }
         VolumeRow volume = tables.volumes().require(extent.volume());
-        return copies(tables, extent, missing) >= SlowDeviceLimits.requiredCopies(volume.policy())
-                && !FlattenRule.mustCopy(tables, volume);
+        return SlowDeviceLimits.allowKeepingOut(
+                volume.policy(),
+                extent,
+                copies(
+                        tables,
+                        extent.current().stream().filter(other -> has(other) && !isAvoided(other))),
+                FlattenRule.mustCopy(tables, volume));
+    }
+
+    private boolean isAvoided(MirrorId mirror) {
+        return avoided.includes(Views.device(tables, mirror));
     }
 
     /** Returns the devices whose mirrors are unreachable. */

@@ -20,7 +20,7 @@ record Candidate(
     /** The groups in which devices are considered, in order. */
     enum Tier {
         NORMAL,
-        /** Slow, or nearly full. */
+        /** Slow, on an impaired server, or nearly full. */
         AVOIDED,
         FULL
     }

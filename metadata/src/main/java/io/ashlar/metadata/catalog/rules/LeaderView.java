@@ -3,12 +3,15 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The leader's in-memory state, which it uses to validate commands and answer queries. None of it
@@ -22,6 +25,7 @@ import java.util.Set;
  *     been applied yet
  * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first
  * @param clockMillis the leader's clock now, in ms since 1970
+ * @param impairments the servers and metadata peers that work much worse than the others
  */
 public record LeaderView(
         List<String> peers,
@@ -30,7 +34,17 @@ public record LeaderView(
         Set<ServerId> cutOff,
         Map<DeviceId, Usage> inFlight,
         long nowMillis,
-        long clockMillis) {
+        long clockMillis,
+        Impairments impairments) {
+
+    /** Returns the servers and devices that coordinators should do without. */
+    public Avoided avoided() {
+        return new Avoided(
+                impairments.servers().keySet(),
+                reports.values().stream()
+                        .flatMap(report -> report.load().demand().fileSystemFull().stream())
+                        .collect(Collectors.toSet()));
+    }
 
     /** Returns the metadata peers that have not reported at least this feature level. */
     public List<String> peersBelow(int level) {

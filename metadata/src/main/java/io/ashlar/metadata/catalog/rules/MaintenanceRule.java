@@ -215,7 +215,13 @@ public final class MaintenanceRule {
             } else if (!availability.has(mirror)) {
                 causes.add("its device on " + at + " has failed");
             } else if (availability.mayBeKeptOut(extent, mirror)) {
-                causes.add("its mirror on " + at + " is not in sync, because that device is slow");
+                causes.add(
+                        "its mirror on "
+                                + at
+                                + " is not in sync, because that device is "
+                                + (Views.device(tables, mirror).slow()
+                                        ? "slow"
+                                        : "avoided, as 'ashlar explain' shows"));
             } else if (!extent.current().contains(mirror)) {
                 causes.add("its mirror on " + at + " is not in sync");
             } else if (!states.isCopy(mirror)) {

@@ -30,7 +30,7 @@ public final class MirrorStates {
 
     public MirrorStates(TablesView tables, LeaderView leader) {
         this.tables = tables;
-        this.availability = new Availability(tables, leader.cutOff());
+        this.availability = new Availability(tables, leader);
         for (ServerReport report : leader.reports().values()) {
             report.load().deviceChecks().ifPresent(this::add);
         }

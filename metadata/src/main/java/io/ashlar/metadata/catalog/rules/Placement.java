@@ -10,6 +10,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.CandidatePool.Request;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -74,6 +75,7 @@ public final class Placement {
     private Placement(
             TablesView tables,
             Set<ServerId> cutOff,
+            Avoided avoided,
             Map<DeviceId, DeviceFill> fills,
             Map<DeviceId, Usage> inFlight) {
         this.tables = tables;
@@ -100,7 +102,7 @@ public final class Placement {
                 candidates.put(
                         device.id(),
                         new Candidate(
-                                device,
+                                device.withSlow(avoided.includes(device)),
                                 server.zone(),
                                 fill,
                                 reported.filter(DeviceFill::full).isPresent(),
@@ -123,13 +125,17 @@ public final class Placement {
      */
     public static Placement over(
             TablesView tables, Set<ServerId> cutOff, Map<ServerId, ServerReport> reports) {
-        return new Placement(tables, cutOff, DeviceFill.of(reports), Map.of());
+        return new Placement(tables, cutOff, Avoided.NONE, DeviceFill.of(reports), Map.of());
     }
 
     /** Creates a placement that also counts the space of volume creations in flight. */
     public static Placement over(TablesView tables, LeaderView leader) {
         return new Placement(
-                tables, leader.cutOff(), DeviceFill.of(leader.reports()), leader.inFlight());
+                tables,
+                leader.cutOff(),
+                leader.avoided(),
+                DeviceFill.of(leader.reports()),
+                leader.inFlight());
     }
 
     /** Stops considering a device, and returns this placement. */

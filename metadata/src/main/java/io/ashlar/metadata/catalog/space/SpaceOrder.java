@@ -213,7 +213,7 @@ public final class SpaceOrder {
                         || device.isFileSystemFull()
                         || device.report().load().compressing());
         if (!found.isEmpty()) {
-            Availability availability = new Availability(tables, leader.cutOff());
+            Availability availability = new Availability(tables, leader);
             Set<DeviceId> sources = sourcesOfMoves(availability);
             found.removeIf(device ->
                     (sources.contains(device.id()) && !overdue.test(device.id()))

@@ -4,6 +4,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.Agenda;
 import io.ashlar.metadata.catalog.Observed;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.store.LiveTables;
 import java.util.HashMap;
@@ -33,13 +34,15 @@ public final class AgendaUpdater implements AutoCloseable {
     private final ExecutorService worker;
     private volatile Optional<Agenda> agenda = Optional.empty();
 
-    /** The agenda also depends on which mirrors are suspect. */
-    private record Inputs(Agenda.Basis basis, Map<ServerId, Optional<DeviceChecks>> checks) {
+    /** The agenda also depends on which mirrors are suspect or avoided. */
+    private record Inputs(
+            Agenda.Basis basis, Map<ServerId, Optional<DeviceChecks>> checks, Avoided avoided) {
         static Inputs of(long appliedIndex, Observed observed) {
             Map<ServerId, Optional<DeviceChecks>> checks = new HashMap<>();
             observed.reports()
                     .forEach((server, report) -> checks.put(server, report.load().deviceChecks()));
-            return new Inputs(Agenda.Basis.of(appliedIndex, observed), checks);
+            return new Inputs(
+                    Agenda.Basis.of(appliedIndex, observed), checks, observed.view().avoided());
         }
     }
 

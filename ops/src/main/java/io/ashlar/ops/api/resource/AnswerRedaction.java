@@ -85,7 +85,8 @@ final class AnswerRedaction {
                             a.devices(),
                             a.usage(),
                             a.reports(),
-                            a.problems());
+                            a.problems(),
+                            a.avoided());
             case Answer.Drills a ->
                     new Answer.Drills(map(a.drills(), this::drill), map(a.jobs(), this::schedule));
             case Answer.SpaceUsage a ->

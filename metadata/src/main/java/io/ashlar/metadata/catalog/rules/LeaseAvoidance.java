@@ -1,0 +1,67 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.Impairments;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Optional;
+
+/**
+ * Keeps leases off the servers that are impaired or cut off, if a healthy server can coordinate the
+ * volume without them. Grants, handovers and background work all use this rule.
+ */
+public final class LeaseAvoidance {
+
+    private LeaseAvoidance() {}
+
+    /** Whether a server should coordinate only the volumes that no other server can. */
+    public static boolean isAvoided(LeaderView leader, ServerId server) {
+        return leader.impairments().has(server) || leader.cutOff().contains(server);
+    }
+
+    /**
+     * Whether another server must coordinate the volume. If this one cannot forward requests, its
+     * own clients then lose the volume. That is accepted only to keep two copies in sync.
+     */
+    public static boolean forbids(
+            TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
+        if (!isAvoided(leader, server)) {
+            return false;
+        }
+        MirrorStates states = new MirrorStates(tables, leader);
+        int needed = canForward(leader, server) ? 1 : 2;
+        int level = leader.reports().getOrDefault(server, ServerReport.NONE).abilities();
+        return volume.extents().stream()
+                .map(id -> tables.extents().require(id))
+                .allMatch(extent ->
+                        Availability.copies(
+                                        tables,
+                                        extent.current().stream()
+                                                .filter(states::isCopy)
+                                                .filter(mirror ->
+                                                        canCoordinate(
+                                                                tables, leader, volume, mirror,
+                                                                level)))
+                                >= needed);
+    }
+
+    private static boolean canForward(LeaderView leader, ServerId server) {
+        return leader.reports().getOrDefault(server, ServerReport.NONE).unreached().isEmpty()
+                && Optional.ofNullable(leader.impairments().servers().get(server))
+                        .filter(fault -> fault.cause() == Impairments.Cause.LARGE_PACKETS_LOST)
+                        .isEmpty();
+    }
+
+    private static boolean canCoordinate(
+            TablesView tables, LeaderView leader, VolumeRow volume, MirrorId mirror, int level) {
+        ServerId server = Views.serverOf(tables, mirror);
+        ServerReport report = leader.reports().get(server);
+        return report != null
+                && report.abilities() >= level
+                && !isAvoided(leader, server)
+                && tables.servers().require(server).inService()
+                && KeyHolders.canServe(leader.reports(), volume, server);
+    }
+}
