@@ -57,6 +57,7 @@
     <awssdk.version>2.59.7</awssdk.version>
     <grpc.version>1.86.0</grpc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <angus-mail.version>2.0.5</angus-mail.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.18</slf4j.version>
     <logback.version>1.6.8</logback.version>
@@ -252,6 +253,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bctls-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.angus</groupId>
+        <artifactId>angus-mail</artifactId>
+        <version>${angus-mail.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

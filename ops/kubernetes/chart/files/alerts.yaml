@@ -131,6 +131,13 @@ groups:
     annotations:
       summary: "a copy waits for space, or a block is unreadable: {{ $labels.kind }}"
       command: ashlar explain
+  - alert: AshlarReceiverFailing
+    expr: max(ashlar_cluster_problems{kind="receiver-failing"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $value }} receivers of notifications cannot be reached"
+      command: ashlar notify list
   - alert: AshlarCopyStalled
     expr: max(ashlar_cluster_problems{kind="copy-stalled"}) > 0
     for: 5m

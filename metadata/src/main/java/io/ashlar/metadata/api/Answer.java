@@ -36,6 +36,7 @@ import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.ReceiverRow;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
@@ -819,6 +820,15 @@ public sealed interface Answer {
         /** Copies the map. */
         public Calendars {
             bySchedule = Map.copyOf(bySchedule);
+        }
+    }
+
+    /** The receivers of notifications, by name and without their secrets. */
+    @Internal
+    record Receivers(List<ReceiverRow> rows) implements Answer {
+        /** Copies the list. */
+        public Receivers {
+            rows = List.copyOf(rows);
         }
     }
 

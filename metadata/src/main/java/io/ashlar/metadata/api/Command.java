@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DrillRun;
@@ -34,6 +35,7 @@ import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.ReceiverRow;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RewriteProgress;
@@ -1061,6 +1063,22 @@ public sealed interface Command {
     /** Removes a registered store, provided that it has this key and is not in use. */
     @Internal
     record RemoveStore(String name, String keyId) implements Command {}
+
+    /** Adds a receiver of notifications. Repeating it with the same id changes nothing. */
+    @Internal
+    record AddReceiver(ReceiverRow row) implements Command {}
+
+    /** Removes a receiver, if it exists with this id. */
+    @Internal
+    record RemoveReceiver(String name, UUID id) implements Command {}
+
+    /** Asks the leader to send a test message to a receiver. */
+    @Internal
+    record TestReceiver(String name, UUID id) implements Command {}
+
+    /** Records what the leader has sent to a receiver. */
+    @Internal
+    record RecordDelivery(String name, UUID id, Delivery delivery) implements Command {}
 
     /**
      * Updates the derived schedules of the next volumes that may need it. The leader repeats this

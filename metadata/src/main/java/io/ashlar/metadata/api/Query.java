@@ -507,6 +507,10 @@ public sealed interface Query {
     @Internal
     record ListStores() implements Query {}
 
+    /** Lists the receivers of notifications. The answer is {@link Answer.Receivers}. */
+    @Internal
+    record ListReceivers() implements Query {}
+
     /**
      * Reads a store with its sealed secrets. The answer is {@link Answer.NamedStores}, with one row
      * or none.

@@ -316,6 +316,11 @@ public final class Chronicle {
             case Event.CertificatesReported _, Event.JobProtected _, Event.RequestsExpired _ ->
                     NOTHING;
             case Event.DeviceClassSet _ -> NOTHING;
+            case Event.ReceiverAdded _,
+                    Event.ReceiverRemoved _,
+                    Event.ReceiverTestRequested _,
+                    Event.DeliveryRecorded _ ->
+                    NOTHING;
         };
     }
 

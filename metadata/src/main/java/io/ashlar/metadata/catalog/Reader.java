@@ -39,6 +39,7 @@ import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.catalog.rules.MachineRule;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
+import io.ashlar.metadata.catalog.rules.ReceiverRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
@@ -141,6 +142,7 @@ public final class Reader {
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
             case Query.ListCalendars q -> CalendarRule.answer(tables, q);
             case Query.ListStores _ -> StoreRule.list(tables);
+            case Query.ListReceivers() -> ReceiverRule.list(tables);
             case Query.ReadStore q ->
                     new Answer.NamedStores(
                             tables.table(Schema.STORES).get(q.name()).stream().toList());

@@ -74,6 +74,7 @@ public final class TableCopy {
         tables.table(Schema.PROTECTED_JOBS)
                 .scan((job, _) -> to.accept(new TableRow.ProtectedJob(job)));
         tables.table(Schema.STORES).scan((_, row) -> to.accept(new TableRow.Store(row)));
+        tables.table(Schema.RECEIVERS).scan((_, row) -> to.accept(new TableRow.Receiver(row)));
         tables.table(Schema.CALENDARS).scan((id, row) -> to.accept(new TableRow.Calendar(id, row)));
         tables.table(Schema.SELECTORS).scan((_, row) -> to.accept(new TableRow.Selector(row)));
         tables.table(Schema.SELECTED).scan((_, row) -> to.accept(new TableRow.Selected(row)));
@@ -117,6 +118,8 @@ public final class TableCopy {
             case TableRow.Selector(var r) ->
                     add("selector", tables.table(Schema.SELECTORS), r.id(), r);
             case TableRow.Store(var r) -> add("store", tables.table(Schema.STORES), r.name(), r);
+            case TableRow.Receiver(var r) ->
+                    add("receiver", tables.table(Schema.RECEIVERS), r.name(), r);
             case TableRow.Calendar(long id, var r) ->
                     add("calendar", tables.table(Schema.CALENDARS), id, r);
             case TableRow.Selected(var r) ->

@@ -13,6 +13,7 @@ import io.ashlar.metadata.proto.internal.DrillRows;
 import io.ashlar.metadata.proto.internal.HostKeyMessages;
 import io.ashlar.metadata.proto.internal.LabelRows;
 import io.ashlar.metadata.proto.internal.MachineMessages;
+import io.ashlar.metadata.proto.internal.ReceiverRows;
 import io.ashlar.metadata.proto.internal.ReplicationRows;
 import io.ashlar.metadata.proto.internal.Rewrites;
 import io.ashlar.metadata.proto.internal.Selectors;
@@ -38,6 +39,7 @@ public final class RowMessages {
                     Selectors.class,
                     DrillRows.class,
                     StoreRows.class,
+                    ReceiverRows.class,
                     HostKeyMessages.class,
                     DeletionRows.class,
                     LabelRows.class,

@@ -19,6 +19,7 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -44,6 +45,7 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.ReceiverRow;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.RequiredAuthentication;
@@ -1165,6 +1167,42 @@ public sealed interface Event {
         @Override
         public int level() {
             return Feature.CALENDAR_SCHEDULES.peerLevel();
+        }
+    }
+
+    /** A receiver of notifications was added. */
+    @Internal
+    record ReceiverAdded(ReceiverRow row) implements Event {
+        @Override
+        public int level() {
+            return Feature.NOTIFICATIONS.peerLevel();
+        }
+    }
+
+    /** A receiver was removed. */
+    @Internal
+    record ReceiverRemoved(String name, UUID id) implements Event {
+        @Override
+        public int level() {
+            return Feature.NOTIFICATIONS.peerLevel();
+        }
+    }
+
+    /** An operator has asked for a test message. */
+    @Internal
+    record ReceiverTestRequested(String name, UUID id) implements Event {
+        @Override
+        public int level() {
+            return Feature.NOTIFICATIONS.peerLevel();
+        }
+    }
+
+    /** The leader has sent a message to a receiver, or has failed to. */
+    @Internal
+    record DeliveryRecorded(String name, UUID id, Delivery delivery) implements Event {
+        @Override
+        public int level() {
+            return Feature.NOTIFICATIONS.peerLevel();
         }
     }
 

@@ -113,6 +113,8 @@ public enum Feature {
     REWRITE_CHECKPOINTS(15, 0),
     /** Keys of NVMe hosts in the tables. */
     HOST_KEYS(15, 10),
+    /** Receivers of notifications. */
+    NOTIFICATIONS(15, 0),
     /** Removal of old request ids. */
     REQUEST_EXPIRY(15, 0);
 

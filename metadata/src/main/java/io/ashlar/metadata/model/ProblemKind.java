@@ -241,6 +241,12 @@ public enum ProblemKind {
             Subject.SERVER,
             "AshlarLastPathDraining",
             "use/nvme.md#the-last-path"),
+    RECEIVER_FAILING(
+            "receiver-failing",
+            Severity.NOTICE,
+            Subject.RECEIVER,
+            "AshlarReceiverFailing",
+            "operate/notifications.md#when-a-receiver-fails"),
     REPLICATION_LAG(
             "replication-lag",
             Severity.DEGRADED,
@@ -307,6 +313,8 @@ public enum ProblemKind {
         HOST,
         /** A replication group. */
         GROUP,
+        /** A receiver of notifications. */
+        RECEIVER,
         REMOTE
     }
 

@@ -54,6 +54,10 @@ public sealed interface TableRow {
     @Internal
     record Store(StoreRow row) implements TableRow {}
 
+    /** A row of the table of receivers of notifications. */
+    @Internal
+    record Receiver(ReceiverRow row) implements TableRow {}
+
     /** A row of the table of calendars. */
     @Internal
     record Calendar(long schedule, ScheduleCalendar calendar) implements TableRow {}

@@ -137,7 +137,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private volatile Optional<PeerConnections> connections = Optional.empty();
     private volatile Optional<RaftServer> server = Optional.empty();
     private volatile Observed observed;
-    private Optional<LiveTables> tables = Optional.empty();
+    private volatile Optional<LiveTables> tables = Optional.empty();
     private final GroupEventLogger groupEvents = new GroupEventLogger();
     private final Map<ServerId, Long> ended = new HashMap<>();
     private Set<String> impairedHosts = Set.of();
@@ -185,10 +185,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     /** Starts the polling thread. The Ratis server must be running. */
     void start(RaftServer running, LiveTables live) {
-        synchronized (this) {
-            tables = Optional.of(live);
-        }
         server = Optional.of(running);
+        tables = Optional.of(live);
         connections =
                 Optional.of(
                         new PeerConnections(config.id(), running, this::division, this::others));
@@ -228,7 +226,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         }
     }
 
-    private boolean hasLeader() {
+    /** Returns the tables, once this peer has joined the group. */
+    Optional<LiveTables> tables() {
+        return tables;
+    }
+
+    boolean hasLeader() {
         return division().filter(d -> d.getLeaderId() != null).isPresent();
     }
 
@@ -584,7 +587,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         begin();
     }
 
-    private CompletableFuture<?> propose(List<Command> commands) {
+    CompletableFuture<?> propose(List<Command> commands) {
         RaftServer running = server.orElseThrow();
         RaftClientRequest request =
                 RaftClientRequest.newBuilder()

@@ -8,6 +8,7 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.metadata.api.LocalPeer;
 import io.ashlar.metadata.raft.machine.CatalogStateMachine;
 import io.ashlar.metadata.raft.metrics.PeerMetrics;
 import io.ashlar.metadata.raft.protocol.ClientSettings;
@@ -218,6 +219,12 @@ public final class MetadataPeer implements AutoCloseable {
      */
     public Export showIn(Metrics metrics) {
         return new PeerMetrics(metrics, config.id(), config.directory(), server, duties);
+    }
+
+    /** Returns this peer's own view of the cluster. */
+    @Internal
+    public LocalPeer local() {
+        return new LocalTables(duties);
     }
 
     /** Returns the address on which this peer listens. */

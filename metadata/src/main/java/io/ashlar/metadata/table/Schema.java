@@ -30,6 +30,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.ReceiverRow;
 import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Role;
@@ -562,6 +563,14 @@ public final class Schema {
     /** The registered backup stores, by name. */
     public static final TableSpec<String, StoreRow> STORES =
             declare("stores", KeyFormat.TEXT, message(StoreRow.class), StorageFormat.MACHINES);
+
+    /** The receivers of notifications, by name. */
+    public static final TableSpec<String, ReceiverRow> RECEIVERS =
+            declare(
+                    "receivers",
+                    KeyFormat.TEXT,
+                    message(ReceiverRow.class),
+                    StorageFormat.MACHINES);
 
     /** Maps the id of a schedule to its time zone and weekday, unless these are the default. */
     public static final TableSpec<Long, ScheduleCalendar> CALENDARS =

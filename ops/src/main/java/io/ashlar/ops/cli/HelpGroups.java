@@ -23,7 +23,7 @@ final class HelpGroups {
                             "snapshot store backup replication remote rewrite hold"),
                     new Group(
                             "Monitor and diagnose",
-                            "status explain doctor events top df console support-bundle"),
+                            "status explain doctor events notify top df console support-bundle"),
                     new Group(
                             "Manage servers",
                             "machine cluster server metadata device mirror balance settings resume"),

@@ -67,6 +67,7 @@ final class Subcommands {
         all.put("support-bundle", () -> new SupportBundleCommand(session, environment));
         all.put("resume", () -> new ResumeCommand(session, err, Confirmation.onTerminal()));
         all.put("events", () -> new EventsCommand(session));
+        all.put("notify", () -> new NotifyCommands(session));
         all.put("top", () -> new TopCommand(session));
         all.put("df", () -> new DfCommand(session));
         all.put("console", () -> new ConsoleCommand(session));

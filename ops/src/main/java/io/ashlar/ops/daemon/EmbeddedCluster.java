@@ -9,6 +9,7 @@ import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
+import io.ashlar.ops.notify.Notifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
 
     private final List<AutoCloseable> metadataPeers = new ArrayList<>();
+    private final List<Runnable> stopNotifiers = new ArrayList<>();
     private final List<AutoCloseable> servers = new ArrayList<>();
     private final List<HostPort> group;
     private final List<HostPort> nbd = new ArrayList<>();
@@ -78,7 +80,11 @@ public final class EmbeddedCluster implements AutoCloseable {
         members()
                 .mapToObj(i ->
                         PeerConfig.of("metadata-" + i, peers, directory.resolve("metadata-" + i)))
-                .forEach(config -> metadataPeers.add(MetadataPeer.start(config)));
+                .forEach(config -> {
+                    MetadataPeer peer = MetadataPeer.start(config);
+                    metadataPeers.add(peer);
+                    stopNotifiers.add(Notifier.start(config.id(), peer.local(), config.tls()));
+                });
     }
 
     private void startServers(Path directory, int basePort) {
@@ -140,6 +146,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Stops the servers, then the metadata peers. */
     @Override
     public void close() {
+        stopNotifiers.forEach(Runnable::run);
         closeTogether(servers);
         closeTogether(metadataPeers);
     }

@@ -8,17 +8,21 @@ import io.ashlar.common.metrics.Readiness;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.SharedRegistries;
+import io.ashlar.ops.notify.Notifier;
 
 /**
- * Runs a metadata peer, and collects its metrics and those of Ratis. At most one runs per process.
+ * Runs a metadata peer with its notifier, and collects its metrics and those of Ratis. At most one
+ * runs per process.
  */
 public final class MetadataProcess implements AutoCloseable {
 
     private final Metrics metrics;
     private final MetadataPeer peer;
     private final Export shown;
+    private final Runnable stopNotifier;
 
-    private MetadataProcess(Metrics metrics, MetadataPeer peer) {
+    private MetadataProcess(PeerConfig config, Metrics metrics, MetadataPeer peer) {
+        this.stopNotifier = Notifier.start(config.id(), peer.local(), config.tls());
         this.metrics = metrics;
         this.peer = peer;
         this.shown = peer.showIn(metrics);
@@ -39,6 +43,7 @@ public final class MetadataProcess implements AutoCloseable {
         Metrics metrics = new Metrics();
         SharedRegistries.into(metrics);
         return new MetadataProcess(
+                config,
                 metrics,
                 automatic ? MetadataPeer.startAutomatic(config) : MetadataPeer.start(config));
     }
@@ -60,6 +65,7 @@ public final class MetadataProcess implements AutoCloseable {
 
     @Override
     public void close() {
+        stopNotifier.run();
         shown.close();
         peer.close();
         metrics.close();

@@ -61,6 +61,10 @@ public final class EventApplier {
             case Event.SelectorSet e -> SelectorChanges.set(tables, e);
             case Event.StoreSet e -> StoreChanges.set(tables, e);
             case Event.StoreRemoved e -> StoreChanges.removed(tables, e);
+            case Event.ReceiverAdded e -> ReceiverChanges.added(tables, e);
+            case Event.ReceiverRemoved e -> ReceiverChanges.removed(tables, e);
+            case Event.ReceiverTestRequested e -> ReceiverChanges.testRequested(tables, e);
+            case Event.DeliveryRecorded e -> ReceiverChanges.delivered(tables, e);
             case Event.SelectorRemoved e -> SelectorChanges.removed(tables, e);
             case Event.SelectorsApplied e -> SelectorChanges.applied(tables, e);
             case Event.ScheduleSet e -> ScheduleChanges.set(tables, e, Optional.empty());

@@ -132,6 +132,7 @@ public final class Problems {
         problems.addAll(ReplicationProblems.find(health));
         problems.addAll(CertificateProblems.find(tables, leader));
         problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
+        problems.addAll(ReceiverProblems.find(tables));
         problems.addAll(FillingDevices.find(tables, leader));
         problems.addAll(SpareCapacity.find(tables, leader));
         problems.addAll(GroupRedundancy.find(tables, leader));

@@ -73,6 +73,10 @@ public final class CommandPlanner {
             case Command.RemoveSelector c -> SelectorPlans.remove(tables, c);
             case Command.SetStore c -> StorePlans.set(tables, c);
             case Command.RemoveStore c -> StorePlans.remove(tables, c);
+            case Command.AddReceiver c -> ReceiverPlans.add(tables, c);
+            case Command.RemoveReceiver c -> ReceiverPlans.remove(tables, c);
+            case Command.TestReceiver c -> ReceiverPlans.test(tables, c);
+            case Command.RecordDelivery c -> ReceiverPlans.record(tables, c);
             case Command.ApplySelectors() -> SelectorPlans.apply(tables, leader);
             case Command.SetSchedule c -> SchedulePlans.set(tables, leader, c, Optional.empty());
             case Command.SetCalendarSchedule c -> SchedulePlans.set(tables, leader, c);

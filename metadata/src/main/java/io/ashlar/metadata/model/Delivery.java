@@ -1,0 +1,35 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import java.util.List;
+
+/**
+ * What a receiver of notifications has been told. It is stored, so that a new metadata leader
+ * neither repeats nor omits a message.
+ *
+ * @param announced the problems that the receiver knows to have begun, and not to have ended
+ * @param failure the error of the last attempt; empty if it succeeded
+ * @param testsDone the number of the last test message that was attempted
+ */
+@Internal
+public record Delivery(List<Announced> announced, String failure, long testsDone) {
+
+    /** The most problems that a receiver is told of at a time. */
+    public static final int MAX_ANNOUNCED = 256;
+
+    public static final Delivery NONE = new Delivery(List.of(), "", 0);
+
+    /** Identifies a problem, whose message may change while it lasts. */
+    @Internal
+    public record Announced(String kind, String subject) {
+
+        public static Announced of(Problem problem) {
+            return new Announced(problem.kind(), problem.subject());
+        }
+    }
+
+    /** Copies the list. */
+    public Delivery {
+        announced = List.copyOf(announced);
+    }
+}
