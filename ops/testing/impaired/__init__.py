@@ -1,0 +1,1 @@
+"""Tests clusters in which one machine works badly. See ops/docs/internals/fault-tests.md."""
