@@ -152,6 +152,10 @@ final class ExtentCoordinator implements Writes.Listener {
         return state.cutOff();
     }
 
+    boolean hasProposedActivation() {
+        return active() || takeover.proposed();
+    }
+
     boolean suspectsOwnLink() {
         return active() && membership.suspectsOwnLink();
     }

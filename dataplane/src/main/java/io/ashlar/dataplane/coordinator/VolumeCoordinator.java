@@ -483,6 +483,12 @@ public final class VolumeCoordinator {
                         .anyMatch(location -> alive(view, location));
     }
 
+    /** Whether the takeover needs nothing more from the mirrors. */
+    @Internal
+    public boolean awaitsOnlyMetadata() {
+        return extents.stream().allMatch(ExtentCoordinator::hasProposedActivation);
+    }
+
     /** Whether an extent keeps its mirrors on other servers, because this one may be at fault. */
     @Internal
     public boolean suspectsOwnLink() {

@@ -26,6 +26,9 @@ final class RouteSearch {
     /** Less than the 20 s for which Ashlar's own NBD clients wait. */
     private static final int MAX_SECONDS = 18;
 
+    /** The timeout of an attach that waits only for a slow metadata leader. */
+    private static final Duration SLOW_LEADER_TIMEOUT = Duration.ofSeconds(60);
+
     /** A takeover fences every extent. A busy machine still manages this many in a second. */
     private static final int EXTENTS_PER_SECOND = 100;
 
@@ -72,7 +75,7 @@ final class RouteSearch {
         // A failover repeats its search, and each search reconnects to the lease holder once.
         Duration timeout =
                 lost.isPresent() ? Duration.ofSeconds(MIN_SECONDS) : timeout(host.extents());
-        context.after(timeout, () -> giveUp(timeout));
+        context.after(timeout, () -> timedOut(timeout, lost.isEmpty()));
         if (!host.serving() && context.forwarder().reaches(host.id())) {
             context.forwarder().open(host.id(), orElse((why, text) -> here()));
             return;
@@ -158,6 +161,28 @@ final class RouteSearch {
         if (!answered) {
             context.after(PAUSE, this::here);
         }
+    }
+
+    /**
+     * An attach keeps waiting for the metadata group, because that group has just answered its
+     * lookup, and NBD can only refuse a client by telling it that the export does not exist.
+     */
+    private void timedOut(Duration waited, boolean attaches) {
+        if (attaches
+                && !answered
+                && waited.compareTo(SLOW_LEADER_TIMEOUT) < 0
+                && awaitsMetadata()) {
+            Duration more = Duration.ofSeconds(2);
+            context.after(more, () -> timedOut(waited.plus(more), true));
+        } else {
+            giveUp(waited);
+        }
+    }
+
+    private boolean awaitsMetadata() {
+        return host.epoch()
+                .map(epoch -> epoch.coordinator().awaitsOnlyMetadata())
+                .orElseGet(() -> code == ErrorCode.UNAVAILABLE && missing.isEmpty());
     }
 
     private void giveUp(Duration timeout) {

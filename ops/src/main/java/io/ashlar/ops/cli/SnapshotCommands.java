@@ -28,6 +28,7 @@ import io.ashlar.ops.action.snapshot.SnapshotDeletion;
 import io.ashlar.ops.action.snapshot.SnapshotDiff;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DeletedSnapshots;
+import io.ashlar.ops.action.volume.InitialCopies;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.cli.session.Confirmation;
@@ -53,6 +54,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -323,7 +325,10 @@ final class SnapshotCommands {
                         .createClone(
                                 of, name, size.map(ByteSize::bytes).orElse(0L), parent.policy());
         session.print(VolumeReport.of(clone, session.withClient(NbdUris::ask)));
-        new Warnings(session, err).succeededWith(omissions);
+        new Warnings(session, err)
+                .succeededWith(
+                        Stream.concat(omissions.stream(), InitialCopies.warning(clone).stream())
+                                .toList());
     }
 
     @Command(

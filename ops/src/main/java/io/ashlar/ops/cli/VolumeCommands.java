@@ -33,6 +33,7 @@ import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.action.volume.ClientReconnect;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DeletedSnapshots;
+import io.ashlar.ops.action.volume.InitialCopies;
 import io.ashlar.ops.action.volume.KeyRewrap;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.action.volume.VolumeClone;
@@ -83,6 +84,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -151,7 +153,15 @@ final class VolumeCommands {
                     "volume '%s' was created without limits, because the metadata group's version does not support them: upgrade it, then use 'volume set'"
                             .formatted(name));
         }
-        session.print(VolumeReport.of(created, session.withClient(NbdUris::ask)));
+        printNew(created, List.of());
+    }
+
+    private void printNew(VolumeView view, List<String> omissions) {
+        session.print(VolumeReport.of(view, session.withClient(NbdUris::ask)));
+        new Warnings(session, progress)
+                .succeededWith(
+                        Stream.concat(omissions.stream(), InitialCopies.warning(view).stream())
+                                .toList());
     }
 
     @Command(
@@ -186,8 +196,7 @@ final class VolumeCommands {
                                                                 name,
                                                                 size.bytes(),
                                                                 wanted)));
-        session.print(VolumeReport.of(clone, session.withClient(NbdUris::ask)));
-        new Warnings(session, progress).succeededWith(omissions);
+        printNew(clone, omissions);
     }
 
     @Command(

@@ -6,6 +6,7 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,14 +24,15 @@ record NewExtents(List<ExtentRow> extents, List<LocationRow> locations) {
      */
     static NewExtents from(int from, VolumeRow volume, Counters next, Placement placement) {
 
-        placement.checkServers(volume.name(), volume.policy());
+        VolumePolicy initial =
+                volume.policy()
+                        .withMirrors(placement.initialMirrors(volume.name(), volume.policy()));
         List<ExtentRow> extents = new ArrayList<>();
         List<LocationRow> locations = new ArrayList<>();
         long mirror = next.nextMirror();
         for (int i = from; i < volume.extents().size(); i++) {
             List<MirrorId> mirrors = new ArrayList<>();
-            for (DeviceRow d :
-                    placement.place(volume.name(), volume.policy(), volume.extentSize(i))) {
+            for (DeviceRow d : placement.place(volume.name(), initial, volume.extentSize(i))) {
                 MirrorId id = new MirrorId(mirror++);
                 mirrors.add(id);
                 locations.add(new LocationRow(id, volume.extents().get(i), d.server(), d.id()));

@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -151,6 +152,44 @@ public final class Placement {
                 .ifPresent(reason -> {
                     throw new Refusal(ErrorCode.UNPLACEABLE, reason);
                 });
+    }
+
+    /**
+     * Returns the number of mirrors with which new extents start. That is fewer than the policy's
+     * while the missing servers are only down or in maintenance mode, if enough copies remain.
+     * Repair adds the others when it can.
+     *
+     * @throws Refusal as {@link #checkServers} does, in all other cases
+     */
+    public int initialMirrors(String volume, VolumePolicy policy) {
+        if (shortage(volume, policy).isPresent()) {
+            long now = independent(policy, eligible(policy).map(Candidate::device));
+            long later =
+                    independent(
+                            policy,
+                            tables.devices().rows().stream()
+                                    .filter(device -> Eligibility.matchesClass(policy, device))
+                                    .filter(device ->
+                                            device.state() == DeviceState.ONLINE
+                                                    && !device.draining())
+                                    .filter(device ->
+                                            !tables.servers().require(device.server()).draining()));
+            if (now >= SlowDeviceLimits.requiredCopies(policy) && later >= policy.mirrors()) {
+                return (int) now;
+            }
+            checkServers(volume, policy);
+        }
+        return policy.mirrors();
+    }
+
+    /** Counts the mirrors of one extent that these devices can hold. */
+    private long independent(VolumePolicy policy, Stream<DeviceRow> devices) {
+        return devices.map(device ->
+                        policy.strictZones()
+                                ? tables.servers().require(device.server()).zone()
+                                : device.server().name())
+                .distinct()
+                .count();
     }
 
     /**

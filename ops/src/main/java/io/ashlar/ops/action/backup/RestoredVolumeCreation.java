@@ -7,6 +7,8 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.volume.InitialCopies;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
@@ -173,13 +175,15 @@ final class RestoredVolumeCreation {
             String name, long sizeBytes, VolumePolicy policy, VolumeSettings settings) {
         // A larger volume could need too many extents of the saved size.
         long extentBytes = sizeBytes == backup.size() ? saved.extentBytes() : 0;
-        return new VolumeCreation(cluster, settings, options.labels())
-                .create(
-                        name,
-                        sizeBytes,
-                        extentBytes,
-                        policy,
-                        options.blockBytes().orElse(saved.blockBytes()))
-                .volume();
+        VolumeView created =
+                new VolumeCreation(cluster, settings, options.labels())
+                        .create(
+                                name,
+                                sizeBytes,
+                                extentBytes,
+                                policy,
+                                options.blockBytes().orElse(saved.blockBytes()));
+        InitialCopies.warning(created).ifPresent(warnings);
+        return created.volume();
     }
 }
