@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.net;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToPeer;
@@ -11,6 +12,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ReflectiveChannelFactory;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,12 +24,19 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PeerConnector implements AutoCloseable {
 
+    /** Linux's socket option 2 of protocol 6. */
+    private static final ChannelOption<Integer> TCP_MAXSEG =
+            new IntegerUnixChannelOption("TCP_MAXSEG", 6, 2);
+
+    private static final int SMALL_SEGMENT_BYTES = 536;
+
     private final EventLoop loop;
     private final Endpoint endpoint;
     private final PeerTarget peer;
     private final LinkHandler<ToPeer, FromPeer> handler;
     private final ChannelFactory<Channel> channels;
 
+    private boolean smallPackets;
     private boolean wanted;
     private Optional<Channel> channel = Optional.empty();
     private long backoffNanos;
@@ -64,6 +73,15 @@ public final class PeerConnector implements AutoCloseable {
         this.peer = peer;
         this.handler = handler;
         backoffNanos = endpoint.config().minBackoff().toNanos();
+    }
+
+    /**
+     * Makes both directions of its connections use packets that fit any MTU, if the transport can.
+     * Call it before {@link #start()}.
+     */
+    @Internal
+    public void useSmallPackets() {
+        smallPackets = true;
     }
 
     /** Starts connecting. Thread-safe; call once. */
@@ -138,6 +156,9 @@ public final class PeerConnector implements AutoCloseable {
     }
 
     private void join(Channel channel) {
+        if (smallPackets) {
+            boolean _ = channel.config().setOption(TCP_MAXSEG, SMALL_SEGMENT_BYTES);
+        }
         endpoint.config()
                 .tls()
                 .ifPresent(tls ->

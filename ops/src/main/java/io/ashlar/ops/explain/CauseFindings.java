@@ -237,16 +237,20 @@ final class CauseFindings {
             VolumeFault.Kind kind, ServerId server, Extents extents, String where) {
         VolumeFault fault = VolumeFault.of(kind, List.of(server), "");
         boolean stopped = hasLastWrites(extents);
+        Optional<String> impairment =
+                cluster.impairment(server).filter(_ -> kind == VolumeFault.Kind.CUT_OFF);
         return new Finding(
                 extents.worst(),
                 missing(server, stopped) + where,
-                fault.cause(),
+                impairment.orElse(fault.cause()),
                 stopped
                         ? waits()
                         : condition.writable() == Verdict.NO
                                 ? ""
                                 : "The volume continues without this mirror.",
-                Count.sentence(fault.remedy(VolumeReference.of(view))));
+                impairment.isPresent()
+                        ? ""
+                        : Count.sentence(fault.remedy(VolumeReference.of(view))));
     }
 
     private Finding ofVolume(VolumeFault fault, Urgency urgency) {

@@ -173,7 +173,10 @@ public final class ServerDiagnosis {
                         "Restart " + server + ". Only the blocks that changed are resynced.");
     }
 
-    /** Names an expired certificate as the cause in the finding for a server that is down. */
+    /**
+     * Names an expired certificate or an impairment as the cause in the finding for a server that
+     * is down.
+     */
     static Finding withKnownCause(Finding down, ServerId server, ClusterTables cluster) {
         return cluster.problems().stream()
                 .filter(problem -> problem.is(ProblemKind.CERTIFICATE_EXPIRED))
@@ -186,6 +189,15 @@ public final class ServerDiagnosis {
                                 problem.message(),
                                 down.doing(),
                                 ("Replace the certificate first. " + down.todo()).strip()))
+                .or(() ->
+                        cluster.impairment(server)
+                                .map(cause ->
+                                        new Finding(
+                                                down.urgency(),
+                                                down.what(),
+                                                cause,
+                                                down.doing(),
+                                                "")))
                 .orElse(down);
     }
 

@@ -29,6 +29,9 @@ final class LinkHistory {
      */
     private static final int STALLS_TO_REPORT = 3;
 
+    /** Longer than a handshake waits for its retransmissions after an outage: 3 s of PINGs. */
+    private static final int SMALL_PACKET_PONGS_TO_REPORT = 12;
+
     private static final long NO_SAMPLE = Long.MAX_VALUE;
 
     private enum Kind {
@@ -47,6 +50,7 @@ final class LinkHistory {
 
     private int untilLarge = 1;
     private int consecutiveStalls;
+    private int smallPacketPongs;
     private long fastestSmall = NO_SAMPLE;
     private long fastestLarge = NO_SAMPLE;
     private int answered;
@@ -74,6 +78,7 @@ final class LinkHistory {
             return;
         }
         answered |= 1;
+        smallPacketPongs = 0;
         long nanos = now - probe.sentAt;
         if (probe.kind == Kind.LARGE) {
             consecutiveStalls = 0;
@@ -83,6 +88,16 @@ final class LinkHistory {
             // The kernel of a paused process acknowledges in time, so nothing is retransmitted.
             lossy |= nanos >= LATE_NANOS && retransmissions > probe.retransmissions ? 1 : 0;
         }
+    }
+
+    /**
+     * Records an answer on a connection with small packets, while the ordinary one does not
+     * complete its handshake. A TLS handshake needs large packets.
+     */
+    void pongedWithSmallPackets() {
+        answered |= 1;
+        smallPacketPongs = Math.min(smallPacketPongs + 1, SMALL_PACKET_PONGS_TO_REPORT);
+        stalled |= smallPacketPongs == SMALL_PACKET_PONGS_TO_REPORT ? 1 : 0;
     }
 
     /** Records that the connection broke. The next one begins with a small and a large probe. */

@@ -1,23 +1,8 @@
 package io.ashlar.dataplane.server.probe;
 
-import io.ashlar.common.block.BlockRange;
-import io.ashlar.common.block.Blocks;
-import io.ashlar.common.block.Payload;
-import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.dataplane.journal.Change;
-import io.ashlar.dataplane.journal.JournalRecord;
-import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.loop.Transport;
-import io.ashlar.dataplane.message.FromPeer;
-import io.ashlar.dataplane.message.MirrorRequest;
-import io.ashlar.dataplane.message.ToMirror;
-import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.net.Endpoint;
-import io.ashlar.dataplane.net.LinkHandler;
-import io.ashlar.dataplane.net.PeerConnector;
-import io.ashlar.dataplane.net.PeerLink;
-import io.ashlar.dataplane.net.PeerTarget;
 import io.ashlar.metadata.model.ProbeReport;
 import io.ashlar.metadata.model.ProbeWindows;
 import io.ashlar.metadata.model.ServerRow;
@@ -45,22 +30,6 @@ public final class Prober implements AutoCloseable {
 
     /** A server probes this many on each side of it, in the cyclic order of their names. */
     private static final int NEIGHBOURS_PER_SIDE = 2;
-
-    private static final int PROBE_BLOCKS = ProbeReport.PROBE_BYTES / Blocks.SIZE;
-
-    /** A write outside any session, to a mirror that cannot exist. Every release discards it. */
-    private static final ToMirror LARGE_MESSAGE =
-            new ToMirror(
-                    new MirrorId(Long.MAX_VALUE),
-                    0,
-                    0,
-                    new MirrorRequest.Write(
-                            new JournalRecord.Write(
-                                    new Position(1, 1),
-                                    new Change.Data(
-                                            new BlockRange(0, PROBE_BLOCKS),
-                                            Payload.zeros(PROBE_BLOCKS)),
-                                    0)));
 
     private final Endpoint endpoint;
     private final Supplier<List<ServerRow>> servers;
@@ -114,6 +83,7 @@ public final class Prober implements AutoCloseable {
                 rows = latest;
                 chooseNeighbours();
             }
+            neighbours.values().forEach(neighbour -> neighbour.tick(now));
             report = load.report(neighbours.values().stream().map(Neighbour::report).toList());
         } finally {
             scheduleTick();
@@ -128,7 +98,7 @@ public final class Prober implements AutoCloseable {
                 runQueue.takeMeanNanos(),
                 now.bytes - atWindowStart.bytes);
         atWindowStart = now;
-        neighbours.values().forEach(neighbour -> neighbour.history.endWindow());
+        neighbours.values().forEach(Neighbour::endWindow);
     }
 
     private static Totals totals(Endpoint endpoint) {
@@ -152,13 +122,14 @@ public final class Prober implements AutoCloseable {
         }
         chosen.remove(endpoint.self().server());
         for (Neighbour neighbour : List.copyOf(neighbours.values())) {
-            ServerRow row = chosen.get(neighbour.row.id());
+            ServerRow row = chosen.get(neighbour.id());
             if (row == null || !neighbour.isProcessOf(row)) {
-                neighbours.remove(neighbour.row.id());
+                neighbours.remove(neighbour.id());
                 neighbour.close();
             }
         }
-        chosen.forEach((id, row) -> neighbours.computeIfAbsent(id, _ -> new Neighbour(row)));
+        chosen.forEach((id, row) ->
+                neighbours.computeIfAbsent(id, _ -> new Neighbour(loop, endpoint, row, onBreak)));
     }
 
     /** A faulty link can cost a server its session, although it still answers small probes. */
@@ -166,71 +137,12 @@ public final class Prober implements AutoCloseable {
         Neighbour known = neighbours.get(row.id());
         return row.state() == ServerState.ALIVE
                 || row.id().equals(endpoint.self().server())
-                || (known != null && known.history.hasAnswered());
+                || (known != null && known.hasAnswered());
     }
 
     /** Stops the loop, which closes the connections. */
     @Override
     public void close() {
         loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
-    }
-
-    /** The connection to one process. */
-    private final class Neighbour implements LinkHandler<ToPeer, FromPeer> {
-
-        private final ServerRow row;
-        private final LinkHistory history = new LinkHistory();
-        private final PeerConnector connector;
-        private boolean closed;
-
-        Neighbour(ServerRow row) {
-            this.row = row;
-            connector =
-                    new PeerConnector(
-                            loop,
-                            endpoint,
-                            new PeerTarget(row.id(), row.peerAddress(), PeerTarget.PROBE),
-                            this);
-            connector.start();
-        }
-
-        boolean isProcessOf(ServerRow other) {
-            return other.nonce() == row.nonce() && other.peerAddress().equals(row.peerAddress());
-        }
-
-        ProbeReport.Link report() {
-            return history.report(row.id(), row.nonce());
-        }
-
-        void close() {
-            closed = true;
-            connector.close();
-        }
-
-        @Override
-        public void pinging(PeerLink<ToPeer> link) {
-            if (history.pinging(System.nanoTime(), link.retransmissions())) {
-                link.send(LARGE_MESSAGE);
-            }
-        }
-
-        @Override
-        public void ponged(PeerLink<ToPeer> link) {
-            history.ponged(System.nanoTime(), link.retransmissions());
-        }
-
-        @Override
-        public void down(PeerLink<ToPeer> link, String reason) {
-            if (!closed) {
-                history.broke();
-                onBreak.accept(row.id());
-            }
-        }
-
-        @Override
-        public void up(PeerLink<ToPeer> link) {}
-
-        @Override
-        public void received(PeerLink<ToPeer> link, FromPeer message) {}
     }
 }

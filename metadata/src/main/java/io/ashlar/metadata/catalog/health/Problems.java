@@ -67,7 +67,10 @@ public final class Problems {
             report.unreached().forEach(u -> named.add(u.server()));
         }
         for (ServerRow server : tables.servers().rows()) {
-            if (named.contains(server.id()) && !server.inMaintenance()) {
+            // An impairment is the more exact cause.
+            if (named.contains(server.id())
+                    && !server.inMaintenance()
+                    && !leader.impairments().has(server.id())) {
                 unreached(server).ifPresent(problems::add);
             }
             maintenance(server).ifPresent(problems::add);
