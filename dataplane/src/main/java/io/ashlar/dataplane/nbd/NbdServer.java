@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -113,6 +114,16 @@ public final class NbdServer implements AutoCloseable {
     @Override
     public void close() {
         sockets.close();
+    }
+
+    /** A connection to a volume. */
+    @Internal
+    public record Attachment(VolumeId volume, SocketAddress address) {}
+
+    /** Returns the connections to volumes, without those to snapshots. Thread-safe. */
+    @Internal
+    public List<Attachment> attachments() {
+        return List.copyOf(service.attachments().values());
     }
 
     /** Returns the cumulative client I/O through all front ends of this server, by volume name. */

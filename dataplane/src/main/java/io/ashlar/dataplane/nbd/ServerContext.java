@@ -6,6 +6,7 @@ import io.ashlar.dataplane.front.ConnectionMetrics;
 import io.ashlar.dataplane.front.HandshakeGate;
 import io.ashlar.dataplane.loop.Wakefulness;
 import io.ashlar.dataplane.volume.VolumeDirectory;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import java.util.Map;
@@ -22,7 +23,8 @@ record ServerContext(
         ConnectionMetrics connections,
         HandshakeGate gate,
         ClientResources resources,
-        Map<EventLoop, Wakefulness> watched) {
+        Map<EventLoop, Wakefulness> watched,
+        Map<Channel, NbdServer.Attachment> attachments) {
 
     static ServerContext of(
             VolumeDirectory directory,
@@ -41,6 +43,7 @@ record ServerContext(
                 connections,
                 new HandshakeGate(limits.handshakes(), connections),
                 resources,
+                new ConcurrentHashMap<>(),
                 new ConcurrentHashMap<>());
     }
 

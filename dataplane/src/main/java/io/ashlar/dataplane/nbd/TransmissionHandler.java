@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.front.ConnectionFlow;
 import io.ashlar.dataplane.front.ConnectionMetrics;
@@ -18,6 +19,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +45,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter
     private final AccessRules rules;
     private final Session session;
     private final ConnectionMetrics metrics;
+    private final Map<Channel, NbdServer.Attachment> attachments;
     private final ClientSocket socket;
     private final CloseProbe probe;
     private final Duration checkInterval;
@@ -72,6 +75,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter
         this.rules = rules;
         this.session = session;
         this.metrics = service.connections();
+        this.attachments = service.attachments();
         NbdLimits limits = service.limits();
         this.socket = new ClientSocket(channel, limits.silence());
         this.probe = new CloseProbe(volume.loop(), socket, this::beginReply, this::probed);
@@ -111,6 +115,11 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter
      * @param all whether the client has closed its side after that input
      */
     void start(boolean all) {
+        volume.info()
+                .id()
+                .filter(_ -> !detached && SnapshotName.of(session.export()).isEmpty())
+                .ifPresent(id ->
+                        attachments.put(channel, new NbdServer.Attachment(id, client.address())));
         volume.onLost(() -> drop("volume '" + volume.info().name() + "' is served elsewhere"));
         volume.onRollCall(this::leaveIfClosed);
         volume.onWritesWait(window::suspend);
@@ -256,6 +265,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter
     private void detach() {
         if (!detached) {
             detached = true;
+            attachments.remove(channel);
             wakefulness.forget(onWaking);
             socketCheck.ifPresent(task -> task.cancel(false));
             transmission.close();

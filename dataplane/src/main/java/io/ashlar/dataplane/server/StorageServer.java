@@ -35,6 +35,7 @@ import io.ashlar.dataplane.server.attach.VolumeCatalog;
 import io.ashlar.dataplane.server.attach.VolumeLookup;
 import io.ashlar.dataplane.server.attach.VolumeOpener;
 import io.ashlar.dataplane.server.control.AddressBook;
+import io.ashlar.dataplane.server.control.ClientReports;
 import io.ashlar.dataplane.server.control.DeletedVolumes;
 import io.ashlar.dataplane.server.control.DuplicateWarning;
 import io.ashlar.dataplane.server.control.FlushReports;
@@ -330,6 +331,13 @@ public final class StorageServer implements AutoCloseable {
                     });
             tasks.every(SnapshotAttachments.INTERVAL, "published", subsystems::pollSnapshots);
         }
+        ClientReports attached =
+                new ClientReports(
+                        self,
+                        client,
+                        nbd::attachments,
+                        () -> target.map(NvmeServer::connections).orElse(List.of()));
+        tasks.every(ClientReports.INTERVAL, "clients", () -> attached.poll(System.nanoTime()));
         MirrorRollbackCheck rollbackCheck =
                 new MirrorRollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
         HostedMirrors mirrors = new HostedMirrors(shards, placements);

@@ -11,6 +11,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClassUsage;
@@ -820,6 +821,19 @@ public sealed interface Answer {
         /** Copies the map. */
         public Calendars {
             bySchedule = Map.copyOf(bySchedule);
+        }
+    }
+
+    /**
+     * The clients of some volumes.
+     *
+     * @param complete whether every live server has reported its clients to this leader
+     */
+    @Internal
+    record Clients(List<AttachedClient> clients, boolean complete) implements Answer {
+        /** Copies the list. */
+        public Clients {
+            clients = List.copyOf(clients);
         }
     }
 

@@ -5,6 +5,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.MirrorSpace;
@@ -506,6 +507,25 @@ public sealed interface Query {
     /** Lists the registered stores, without secrets. The answer is {@link Answer.NamedStores}. */
     @Internal
     record ListStores() implements Query {}
+
+    /** Tells the leader all clients of a server, for {@link ListClients}. */
+    @Internal
+    record ReportClients(ServerId server, long nonce, List<AttachedClient> clients)
+            implements Query {
+        /** Copies the list. */
+        public ReportClients {
+            clients = List.copyOf(clients);
+        }
+    }
+
+    /** Lists the clients of these volumes. The answer is {@link Answer.Clients}. */
+    @Internal
+    record ListClients(List<VolumeId> volumes) implements Query {
+        /** Copies the list. */
+        public ListClients {
+            volumes = List.copyOf(volumes);
+        }
+    }
 
     /** Lists the receivers of notifications. The answer is {@link Answer.Receivers}. */
     @Internal

@@ -77,6 +77,9 @@ public final class Catalog implements MetadataClient {
         if (query instanceof Query.Heartbeat heartbeat) {
             reachability.heard(heartbeat);
         }
+        if (query instanceof Query.ReportClients clients) {
+            reachability.heard(clients);
+        }
         if (query instanceof Query.ReportSizes sizes) {
             return reachability.heard(sizes);
         }

@@ -39,6 +39,7 @@ public final class Reachability {
     private record LastReport(long nonce, ServerReport report) {}
 
     private final Map<ServerId, LastReport> lastReports = new HashMap<>();
+    private final Map<ServerId, Query.ReportClients> clients = new HashMap<>();
     private final SizeLedger sizes;
     private final PathLedger paths = new PathLedger();
 
@@ -56,6 +57,7 @@ public final class Reachability {
     /** Discards all reports after an election. */
     public synchronized void restart() {
         lastReports.clear();
+        clients.clear();
         sizes.restart();
         paths.restart();
     }
@@ -63,6 +65,12 @@ public final class Reachability {
     /** Records the report that a heartbeat carries. */
     public synchronized void heard(Query.Heartbeat heartbeat) {
         lastReports.put(heartbeat.server(), new LastReport(heartbeat.nonce(), heartbeat.report()));
+    }
+
+    /** Records the clients that a server reports. */
+    @Internal
+    public synchronized void heard(Query.ReportClients report) {
+        clients.put(report.server(), report);
     }
 
     /** Records the sizes that a server reports, and returns the answer for it. */
@@ -113,9 +121,16 @@ public final class Reachability {
                             connected.equals(KnownPaths.NONE)
                                     ? report
                                     : report.withLoad(report.load().withPaths(connected)))
-                    .ifPresent(report -> reports.put(row.id(), report));
+                    .ifPresent(report -> reports.put(row.id(), withClients(row, report)));
         }
         return reports;
+    }
+
+    private ServerReport withClients(ServerRow server, ServerReport report) {
+        Query.ReportClients known = clients.get(server.id());
+        return known == null || known.nonce() != server.nonce()
+                ? report
+                : report.withLoad(report.load().withClients(known.clients()));
     }
 
     /**

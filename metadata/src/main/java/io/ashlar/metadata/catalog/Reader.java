@@ -14,6 +14,7 @@ import io.ashlar.metadata.catalog.health.Problems;
 import io.ashlar.metadata.catalog.health.ReplicationHealth;
 import io.ashlar.metadata.catalog.health.ScheduleProblems;
 import io.ashlar.metadata.catalog.history.OlderClusterEvents;
+import io.ashlar.metadata.catalog.query.ClientLists;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.DeletedVolumeLists;
 import io.ashlar.metadata.catalog.query.DrillLists;
@@ -159,7 +160,8 @@ public final class Reader {
             case Query.ShowUsage q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowContents q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowVolumeUsage q -> UsageLists.answer(tables, group.view(), q);
-            case Query.ReportSizes _, Query.ReportPaths _ ->
+            case Query.ListClients q -> ClientLists.answer(tables, group.view(), q);
+            case Query.ReportSizes _, Query.ReportPaths _, Query.ReportClients _ ->
                     new Answer.Done(); // the caller records it
             case Query.ShowMaintenance q ->
                     MaintenanceProgress.answer(tables, group.view(), q.server());

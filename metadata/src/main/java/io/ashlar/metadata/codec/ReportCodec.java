@@ -188,7 +188,8 @@ final class ReportCodec {
                 p.getNvmeOpen(),
                 p.hasProbes()
                         ? Optional.of(RecordMapper.decode(p.getProbes(), ProbeReport.class))
-                        : Optional.empty());
+                        : Optional.empty(),
+                Optional.empty());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

@@ -33,6 +33,8 @@ import java.util.function.Consumer;
  *     version
  * @param probes what it has measured of its links and processors; empty if it runs an earlier
  *     version
+ * @param clients its clients. They are never sent: the leader adds them from the server's last
+ *     report of clients
  */
 @Internal
 public record ServerLoad(
@@ -51,7 +53,8 @@ public record ServerLoad(
         Optional<NbdSecurity> nbd,
         HostKeyStatus hostKeys,
         boolean nvmeOpen,
-        Optional<ProbeReport> probes) {
+        Optional<ProbeReport> probes,
+        Optional<List<AttachedClient>> clients) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -107,6 +110,7 @@ public record ServerLoad(
                 Optional.empty(),
                 HostKeyStatus.NONE,
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -190,6 +194,11 @@ public record ServerLoad(
         return copy(load -> load.probes = Optional.of(next));
     }
 
+    /** Returns a copy with these clients. */
+    public ServerLoad withClients(List<AttachedClient> next) {
+        return copy(load -> load.clients = Optional.of(next));
+    }
+
     private ServerLoad copy(Consumer<Draft> change) {
         Draft load = new Draft(this);
         change.accept(load);
@@ -209,7 +218,8 @@ public record ServerLoad(
                 load.nbd,
                 load.hostKeys,
                 load.nvmeOpen,
-                load.probes);
+                load.probes,
+                load.clients);
     }
 
     /** The components that a copy can change. */
@@ -230,6 +240,7 @@ public record ServerLoad(
         HostKeyStatus hostKeys;
         boolean nvmeOpen;
         Optional<ProbeReport> probes;
+        Optional<List<AttachedClient>> clients;
 
         Draft(ServerLoad load) {
             devices = load.devices;
@@ -248,6 +259,7 @@ public record ServerLoad(
             hostKeys = load.hostKeys;
             nvmeOpen = load.nvmeOpen;
             probes = load.probes;
+            clients = load.clients;
         }
     }
 }

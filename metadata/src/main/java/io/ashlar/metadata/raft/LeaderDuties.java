@@ -309,6 +309,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     @Override
+    public void heard(Query.ReportClients clients) {
+        reachability.heard(clients);
+    }
+
+    @Override
     public Answer heard(Query.ReportPaths paths) {
         return reachability.heard(paths);
     }

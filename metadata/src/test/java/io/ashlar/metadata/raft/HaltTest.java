@@ -55,6 +55,9 @@ class HaltTest {
 
     private record Follower() implements Leadership {
         @Override
+        public void heard(Query.ReportClients clients) {}
+
+        @Override
         public Answer heard(Query.ReportPaths paths) {
             return new Answer.Done();
         }

@@ -59,6 +59,7 @@ import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.explain.Conditions;
+import io.ashlar.ops.report.ClientReport;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.EtagReport;
@@ -317,7 +318,7 @@ final class VolumeCommands {
     @Command(
             name = "show",
             description =
-                    "Shows a volume's extents and mirrors, which mirrors are in sync, and the paths of its NVMe hosts.")
+                    "Shows a volume's extents and mirrors, which mirrors are in sync, its clients and its last backup.")
     void show(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
@@ -353,8 +354,11 @@ final class VolumeCommands {
                                             view),
                                     metadata,
                                     view.volume().id());
+                    VolumeId id = view.volume().id();
                     return new VolumeSettingsReport(
-                            withSpace,
+                            new ClientReport.Appended(
+                                    withSpace,
+                                    ClientReport.ask(metadata::ask, List.of(id)).apply(id)),
                             VolumeSettings.DEFAULTS
                                     .in(VolumeSetting.Storage.TABLE)
                                     .with(

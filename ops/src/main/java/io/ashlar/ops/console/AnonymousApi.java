@@ -39,6 +39,7 @@ final class AnonymousApi {
                     "explainVolume",
                     "listServers",
                     "getSpace",
+                    "getCapacity",
                     "getRates");
 
     private static final int MAX_CACHED = 16;

@@ -1,8 +1,11 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,14 +18,21 @@ import java.util.Optional;
 public record LastBackup(String name, String store, String at, long ageSeconds) {
     /** Extracts it from the answer to a query for one volume. */
     static Optional<LastBackup> of(Answer.Jobs answer) {
-        return answer.backups().stream()
-                .findFirst()
-                .map(row ->
-                        new LastBackup(
-                                row.name(),
-                                row.store(),
-                                time(row.atMillis()),
-                                age(row.atMillis(), now(answer))));
+        return byVolume(answer).values().stream().findFirst();
+    }
+
+    static Map<VolumeId, LastBackup> byVolume(Answer.Jobs answer) {
+        Map<VolumeId, LastBackup> all = new HashMap<>();
+        answer.backups()
+                .forEach(row ->
+                        all.put(
+                                row.volume(),
+                                new LastBackup(
+                                        row.name(),
+                                        row.store(),
+                                        time(row.atMillis()),
+                                        age(row.atMillis(), now(answer)))));
+        return all;
     }
 
     /**

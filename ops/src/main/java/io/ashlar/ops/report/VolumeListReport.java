@@ -5,22 +5,29 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.ops.explain.Conditions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The output of {@code ashlar volume list}: the fields of a {@link VolumesReport}, and the
- * condition of each volume.
+ * condition, the clients and the last backup of each volume.
  */
 @Internal
 public record VolumeListReport(List<Row> volumes, Optional<String> next) implements Report {
 
     /** One volume. */
     @Internal
-    public record Row(@JsonUnwrapped VolumesReport.Volume volume, ConditionReport condition) {
+    public record Row(
+            @JsonUnwrapped VolumesReport.Volume volume,
+            ConditionReport condition,
+            Optional<List<ClientReport>> clients,
+            Optional<LastBackup> lastBackup) {
 
         /** Adds to the state of the mirrors what it does not show. */
         String healthText() {
@@ -52,19 +59,30 @@ public record VolumeListReport(List<Row> volumes, Optional<String> next) impleme
         return new VolumeListReport(rows(metadata, report.volumes()), report.next());
     }
 
-    /** Adds the conditions to listed volumes. */
+    /** Adds the conditions, clients and backups to listed volumes. */
     public static List<Row> rows(MetadataClient metadata, List<VolumesReport.Volume> volumes) {
-        Map<VolumeId, VolumeCondition> conditions =
-                Conditions.of(
-                        metadata,
-                        volumes.stream().map(volume -> new VolumeId(volume.id())).toList());
+        if (volumes.isEmpty()) {
+            return List.of();
+        }
+        List<VolumeId> ids = volumes.stream().map(volume -> new VolumeId(volume.id())).toList();
+        Map<VolumeId, VolumeCondition> conditions = Conditions.of(metadata, ids);
+        Function<VolumeId, Optional<List<ClientReport>>> clients =
+                ClientReport.ask(metadata::ask, ids);
+        Map<VolumeId, LastBackup> backups =
+                Rejections.ifSupported(() ->
+                                Rejections.expect(
+                                        metadata.ask(new Query.ListJobs(ids)), Answer.Jobs.class))
+                        .map(LastBackup::byVolume)
+                        .orElse(Map.of());
         return volumes.stream()
                 .map(volume -> {
-                    Optional<VolumeCondition> condition =
-                            Optional.ofNullable(conditions.get(new VolumeId(volume.id())));
+                    VolumeId id = new VolumeId(volume.id());
+                    Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(id));
                     return new Row(
                             condition.map(volume::with).orElse(volume),
-                            ConditionReport.of(condition));
+                            ConditionReport.of(condition),
+                            clients.apply(id),
+                            Optional.ofNullable(backups.get(id)));
                 })
                 .toList();
     }

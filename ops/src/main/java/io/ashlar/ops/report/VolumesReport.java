@@ -159,30 +159,44 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
                         "SIZE",
                         "EXTENTS",
                         "MIRRORS",
+                        "CLIENT",
+                        "BACKUP",
                         "COORDINATOR",
                         "EPOCH",
                         "HEALTH");
 
         /** Formats the next page. Only the first page has headings. */
         public String text(VolumesReport page) {
-            page.volumes.forEach(volume -> row(volume, volume.healthText(Optional.empty())));
+            page.volumes.forEach(
+                    volume -> row(volume, "", "", volume.healthText(Optional.empty())));
             return table.take();
         }
 
         /** Formats the next page, with what the conditions add to the health. */
         @Internal
         public String text(VolumeListReport page) {
-            page.volumes().forEach(row -> row(row.volume(), row.healthText()));
+            page.volumes()
+                    .forEach(row ->
+                            row(
+                                    row.volume(),
+                                    ClientReport.summary(row.clients()),
+                                    row.lastBackup()
+                                            .map(last ->
+                                                    SnapshotsReport.age(last.ageSeconds()) + " ago")
+                                            .orElse(""),
+                                    row.healthText()));
             return table.take();
         }
 
-        private void row(Volume v, String health) {
+        private void row(Volume v, String client, String backup, String health) {
             table.row(
                     v.name,
                     v.id,
                     new ByteSize(v.size),
                     v.extents,
                     v.mirrors,
+                    client,
+                    backup,
                     v.coordinator.orElse(""),
                     v.epoch,
                     health);

@@ -24,9 +24,7 @@ record NewExtents(List<ExtentRow> extents, List<LocationRow> locations) {
      */
     static NewExtents from(int from, VolumeRow volume, Counters next, Placement placement) {
 
-        VolumePolicy initial =
-                volume.policy()
-                        .withMirrors(placement.initialMirrors(volume.name(), volume.policy()));
+        VolumePolicy initial = placement.initial(volume.name(), volume.policy());
         List<ExtentRow> extents = new ArrayList<>();
         List<LocationRow> locations = new ArrayList<>();
         long mirror = next.nextMirror();

@@ -15,9 +15,9 @@ import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.InitialMirrors;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -155,41 +155,24 @@ public final class Placement {
     }
 
     /**
-     * Returns the number of mirrors with which new extents start. That is fewer than the policy's
-     * while the missing servers are only down or in maintenance mode, if enough copies remain.
-     * Repair adds the others when it can.
+     * Returns the policy with which new extents are placed ({@link InitialMirrors}).
      *
-     * @throws Refusal as {@link #checkServers} does, in all other cases
+     * @throws Refusal as {@link #checkServers} does
      */
-    public int initialMirrors(String volume, VolumePolicy policy) {
-        if (shortage(volume, policy).isPresent()) {
-            long now = independent(policy, eligible(policy).map(Candidate::device));
-            long later =
-                    independent(
-                            policy,
-                            tables.devices().rows().stream()
-                                    .filter(device -> Eligibility.matchesClass(policy, device))
-                                    .filter(device ->
-                                            device.state() == DeviceState.ONLINE
-                                                    && !device.draining())
-                                    .filter(device ->
-                                            !tables.servers().require(device.server()).draining()));
-            if (now >= SlowDeviceLimits.requiredCopies(policy) && later >= policy.mirrors()) {
-                return (int) now;
-            }
-            checkServers(volume, policy);
+    public VolumePolicy initial(String volume, VolumePolicy policy) {
+        if (shortage(volume, policy).isEmpty()) {
+            return policy;
         }
-        return policy.mirrors();
-    }
-
-    /** Counts the mirrors of one extent that these devices can hold. */
-    private long independent(VolumePolicy policy, Stream<DeviceRow> devices) {
-        return devices.map(device ->
-                        policy.strictZones()
-                                ? tables.servers().require(device.server()).zone()
-                                : device.server().name())
-                .distinct()
-                .count();
+        Set<ServerId> usable = usable(policy);
+        VolumePolicy initial =
+                policy.withMirrors(
+                        InitialMirrors.of(
+                                policy,
+                                tables.servers().rows(),
+                                tables.devices().rows(),
+                                row -> usable.contains(row.id())));
+        checkServers(volume, initial);
+        return initial;
     }
 
     /**

@@ -39,6 +39,9 @@ public interface Leadership {
      */
     Answer heard(Query.ReportPaths paths);
 
+    /** Records the clients that a storage server reports. */
+    void heard(Query.ReportClients clients);
+
     /** Records a backup runner's heartbeat. */
     void heard(Query.RunnerHeartbeat heartbeat);
 

@@ -5,6 +5,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.InitialMirrors;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -60,7 +61,9 @@ public record FreeCapacity(long availableBytes, long largestBytes) {
                 largestExtent.merge(domain, Math.min(allowed, EXTENT), Math::max);
             }
         }
-        int mirrors = policy.mirrors();
+        int mirrors =
+                InitialMirrors.of(
+                        policy, servers.servers(), servers.devices(), ServerRow::inService);
         long oneExtent =
                 largestExtent.values().stream()
                         .sorted(Comparator.reverseOrder())

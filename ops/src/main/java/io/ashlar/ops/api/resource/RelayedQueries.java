@@ -74,6 +74,7 @@ final class RelayedQueries {
         scoped(
                 Query.ShowConditions.class,
                 q -> ask(new Query.ShowConditions(tenant.own(q.volumes()), q.level())));
+        scoped(Query.ListClients.class, q -> ask(new Query.ListClients(tenant.own(q.volumes()))));
         scoped(Query.ShowContents.class, q -> ask(new Query.ShowContents(tenant.own(q.volumes()))));
         scoped(
                 Query.ShowCompression.class,

@@ -239,7 +239,7 @@ final class SnapshotRoutes {
 
     private static Volume cloneSnapshot(Call call, NewClone wanted) {
         Optional<String> warning = omissions(call, wanted);
-        return Volume.of(createClone(call, name(call), wanted), warning);
+        return Volume.created(createClone(call, name(call), wanted), warning);
     }
 
     /** Names no schedule, because a token must not learn the locations of stores. */
@@ -256,7 +256,7 @@ final class SnapshotRoutes {
 
     private static Volume cloneVolume(Call call, NewClone wanted) {
         Optional<String> warning = omissions(call, wanted);
-        return Volume.of(
+        return Volume.created(
                 new VolumeClone(call.clusterWithoutKey(), call.volume(), call.volume(wanted.name))
                         .run(
                                 call.key().map(RequestKey::id).orElseGet(UUID::randomUUID),

@@ -15,11 +15,13 @@ import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.volume.InitialCopies;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.Tagged;
 import io.ashlar.ops.explain.Conditions;
+import io.ashlar.ops.report.ClientReport;
 import io.ashlar.ops.report.ConditionReport;
 import io.ashlar.ops.report.TextForm;
 import java.util.ArrayList;
@@ -27,7 +29,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A volume, as the API shows it. It names no volume outside the token's prefix. */
 record Volume(
@@ -66,22 +70,43 @@ record Volume(
                         "Whether its deletion is refused. Absent in the answer to a change.")
                 Optional<Boolean> deleteProtection,
         @JsonPropertyDescription(
-                        "What a new clone lacks of its parent, if anything. Only in the answer that creates it.")
-                Optional<String> warning)
+                        "What a new volume lacks of its mirrors, or a clone of its parent, if anything. Only in the answer that creates it.")
+                Optional<String> warning,
+        @JsonPropertyDescription(
+                        "The clients that have it attached. Absent while unknown, and in the answer to a change.")
+                Optional<List<ClientReport>> clients)
         implements Located, Tagged {
 
     static Volume of(VolumeView view) {
         return of(view, Optional.empty());
     }
 
-    static Volume of(VolumeView view, Optional<String> warning) {
-        return of(view.volume(), Optional.empty(), Optional.empty(), Optional.empty(), warning);
+    private static Volume of(VolumeView view, Optional<String> warning) {
+        return of(
+                view.volume(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                warning,
+                Optional.empty());
+    }
+
+    /** Describes a new volume, with what it lacks of its parent or of its mirrors. */
+    static Volume created(VolumeView view, Optional<String> omissions) {
+        return of(
+                view,
+                Stream.of(omissions, InitialCopies.warning(view))
+                        .flatMap(Optional::stream)
+                        .reduce((first, second) -> first + "; " + second));
     }
 
     /** Describes listed volumes with their health. */
     static List<Volume> of(Call call, Answer.Volumes listed) {
         Map<VolumeId, VolumeContent> contents = contents(call, listed);
         Map<VolumeId, VolumeCondition> conditions = Conditions.of(call.cluster()::ask, listed);
+        Function<VolumeId, Optional<List<ClientReport>>> clients =
+                ClientReport.ask(
+                        call.cluster()::ask, listed.volumes().stream().map(VolumeRow::id).toList());
         List<Volume> volumes = new ArrayList<>();
         for (VolumeRow row : listed.volumes()) {
             Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(row.id()));
@@ -92,7 +117,8 @@ record Volume(
                             Optional.ofNullable(contents.get(row.id())),
                             condition.map(VolumeCondition::counts).or(() -> health),
                             Optional.of(ConditionReport.of(condition)),
-                            Optional.empty()));
+                            Optional.empty(),
+                            clients.apply(row.id())));
         }
         return volumes;
     }
@@ -102,7 +128,8 @@ record Volume(
             Optional<VolumeContent> content,
             Optional<VolumeHealth> health,
             Optional<ConditionReport> condition,
-            Optional<String> warning) {
+            Optional<String> warning,
+            Optional<List<ClientReport>> clients) {
         VolumeSettings settings =
                 content.map(known -> VolumeSettings.of(row, known.settings()))
                         .orElseGet(() -> VolumeSettings.of(row));
@@ -125,7 +152,8 @@ record Volume(
                 content.map(VolumeContent::dataBytes).filter(bytes -> bytes >= 0),
                 content.map(VolumeContent::parent).filter(name -> !name.isEmpty()),
                 content.map(_ -> settings.isSet(VolumeSetting.DELETE_PROTECTION)),
-                warning);
+                warning,
+                clients);
     }
 
     static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {

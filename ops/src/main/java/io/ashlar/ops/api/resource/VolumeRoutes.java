@@ -307,7 +307,7 @@ final class VolumeRoutes {
         VolumePolicy policy =
                 VolumeSettings.DEFAULT_POLICY.withKey(
                         settings.newKey(wanted.encrypted.orElse(false)));
-        return Volume.of(
+        return Volume.created(
                 new VolumeCreation(
                                 call.cluster(),
                                 Policy.given(wanted.policy, wanted.compression),
@@ -317,7 +317,8 @@ final class VolumeRoutes {
                                 wanted.size,
                                 wanted.extentSize.orElse(0L),
                                 policy,
-                                wanted.blockSize.orElse(VolumeRow.DEFAULT_BLOCK_BYTES)));
+                                wanted.blockSize.orElse(VolumeRow.DEFAULT_BLOCK_BYTES)),
+                Optional.empty());
     }
 
     private static void delete(Call call) {

@@ -8,25 +8,29 @@ import { buttons, facts, link, list, quiet, section, size, time, volumeLink } fr
 import { eventList } from './history.js';
 
 const ROWS = 5;
+const DEFAULT_MIRRORS = 3;
 
 export async function overview(_, later) {
   const space = later('space', costly('space', { limit: ROWS }));
-  const { top, events } = await (token.prefix ? ofTenant(later) : ofCluster());
+  const { top, events, room } = await (token.prefix ? ofTenant(later) : ofCluster(later));
   return () => ({
     ...top(),
     actions: buttons(create()),
     rates: '',
     below: [
-      section(token.prefix ? 'Quota' : 'Capacity', false, space(token.prefix ? quota : capacity)),
+      section(token.prefix ? 'Quota' : 'Capacity', false, room?.(), space(token.prefix ? quota : capacity)),
       section('Largest volumes', link('#volumes?sort=used', 'All volumes'), space(largest)),
       section('Recent events', link('#events', 'All events'), events()),
     ],
   });
 }
 
-async function ofCluster() {
+async function ofCluster(later) {
   const cluster = await clusterState();
   const { status, explain, servers: { servers } } = cluster;
+  const mirrors = Math.max(1, Math.min(DEFAULT_MIRRORS, servers.length));
+  const pool = later('capacity', costly('capacity', { mirrors }));
+  const room = () => pool(({ freeBytes }) => facts({ [`Free for a volume with ${count(mirrors, 'mirror')}`]: size(freeBytes) }));
   const top = () => ({
     ...summarize(cluster),
     above: [
@@ -41,7 +45,7 @@ async function ofCluster() {
       }),
     ],
   });
-  return { top, events: () => eventList(cluster.events.events.slice(-ROWS).toReversed()) };
+  return { top, room, events: () => eventList(cluster.events.events.slice(-ROWS).toReversed()) };
 }
 
 async function ofTenant(later) {
@@ -74,7 +78,7 @@ function capacity({ classes }) {
   return list(classes, [
     ['Devices', (row) => `${row.devices} ${row.deviceClass ?? 'without a class'}${row.devicesUnknown ? `, ${row.devicesUnknown} not reporting` : ''}`],
     ['Used', (row) => use({ used: row.usedBytes, free: row.freeBytes })],
-    ['Free', (row) => size(row.freeBytes), '.number'],
+    ['Free on devices', (row) => size(row.freeBytes), '.number'],
     ['Usable', (row) => size(row.usableBytes), '.number'],
     ['Provisioned', (row) => bytes(row.provisionedBytes), '.number.wide'],
   ], 'No device is online.');

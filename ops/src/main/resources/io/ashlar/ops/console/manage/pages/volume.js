@@ -55,6 +55,7 @@ export async function volume({ name }, later) {
     rates: name,
     below: [
       section('Clients', ifPrimary(action.publish(name)),
+        attached(found),
         isReplica ? quiet('Only the primary admits clients. Clone a point instead.') : clients(found, publications, placement)),
       section('Mirrors', false, mirrors(placement.mirrors)),
       section('Snapshots and clones', ifPrimary(snapshot.take([name]), snapshot.schedule([name])),
@@ -86,6 +87,14 @@ function findings({ findings: found, outlook }) {
   const converted = found.map(({ urgency, description, cause, recovery, advice, since, ...rest }) => (
     { ...rest, urgency: urgency.toUpperCase().replace('-', '_'), what: description, why: cause, doing: recovery, todo: advice, sinceMillis: Date.parse(since) }));
   return problems({ explanations: [{ findings: converted, outlook }] }, remedies);
+}
+
+function attached({ clients: rows }) {
+  return element('div', {}, rows?.length > 0 && list(rows, [
+    ['Attached client', (row) => element('bdi', {}, row.client), '.long'],
+    ['Protocol', (row) => (row.protocol === 'nvme' ? 'NVMe' : 'NBD')],
+    ['Through', (row) => row.servers.join(', ')],
+  ]));
 }
 
 function clients({ name, coordinator }, publications, { uris }) {

@@ -30,6 +30,14 @@ function resyncOf({ name }) {
   return left > 0 && element('span.quiet', {}, `, ${bytes(left)} to copy`);
 }
 
+/** Names the only client, or counts several. An NVMe host is named by the end of its NQN. */
+function clientsOf({ clients }) {
+  if (!clients) return '';
+  if (clients.length !== 1) return clients.length ? `${clients.length} clients` : element('span.quiet', {}, 'none');
+  const [{ client, protocol }] = clients;
+  return element('bdi', { title: client }, protocol === 'nvme' ? client.split(':').at(-1) : client);
+}
+
 function latencyOf({ name }) {
   const rate = ratesOf(name);
   return rate?.reads || rate?.writes ? latency(rate.waitMillis) : '';
@@ -74,6 +82,7 @@ export async function volumes({ query: { search, health, sort, cursor, deletedCu
         ['Written/s', (row) => bytes(ratesOf(row.name)?.writtenBytes ?? 0), '.number.wide'],
         ['Latency', latencyOf, '.number.wide'],
         backups && ['Backup', ({ id }) => (backups[id] ? `${past(backups[id])} ago` : element('span.quiet', {}, 'none')), '.wide.short'],
+        ['Clients', clientsOf, '.wide.short'],
         ['Coordinator', (row) => row.coordinator ?? element('span.quiet', {}, 'idle'), '.wide.short'],
         ['Labels', (row) => element('span.labels', {}, labelsOf(row, 2)), '.wide'],
       ], search || health || cursor ? 'No volume matches.' : 'There are no volumes yet.'), pager(page), deleted && deleted.items.length > 0 && deletedVolumes(deleted)],

@@ -1,0 +1,105 @@
+package io.ashlar.ops.report;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.AttachedClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A client that has a volume attached. */
+@Internal
+public record ClientReport(
+        @JsonPropertyDescription(
+                        "An NBD client's address, `SERVER (local)` on a server's unix socket, or an NVMe host's NQN.")
+                String client,
+        @JsonPropertyDescription("`nbd` or `nvme`.") String protocol,
+        @JsonPropertyDescription("The servers to which it is connected.") List<String> servers) {
+
+    /** Another report on a volume, with its clients if they are known. */
+    @Internal
+    public record Appended(@JsonUnwrapped Report report, Optional<List<ClientReport>> clients)
+            implements Report {
+
+        @Override
+        public String text() {
+            if (clients.orElse(List.of()).isEmpty()) {
+                return report.text();
+            }
+            TextTable table = new TextTable("CLIENT", "PROTOCOL", "THROUGH");
+            clients.orElseThrow()
+                    .forEach(one ->
+                            table.row(one.client, one.protocol, String.join(", ", one.servers)));
+            return report.text() + "\n\nattached clients\n" + table;
+        }
+    }
+
+    /**
+     * Asks the leader for the clients of some volumes. {@code group} may return or throw a
+     * rejection.
+     *
+     * @return the clients of each volume; empty if it has none that is known, and some server has
+     *     not reported
+     */
+    public static Function<VolumeId, Optional<List<ClientReport>>> ask(
+            Function<Query, Answer> group, List<VolumeId> volumes) {
+        Optional<Answer.Clients> answer =
+                Rejections.ifSupported(() ->
+                        Rejections.expect(
+                                group.apply(new Query.ListClients(volumes)), Answer.Clients.class));
+        Map<VolumeId, List<AttachedClient>> byVolume =
+                answer.stream()
+                        .flatMap(all -> all.clients().stream())
+                        .collect(Collectors.groupingBy(AttachedClient::volume));
+        return volume ->
+                answer.filter(all -> all.complete() || byVolume.containsKey(volume))
+                        .map(_ -> merge(byVolume.getOrDefault(volume, List.of())));
+    }
+
+    private static List<ClientReport> merge(List<AttachedClient> connections) {
+        return connections.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                one -> one.protocol() + name(one),
+                                TreeMap::new,
+                                Collectors.toList()))
+                .values()
+                .stream()
+                .map(paths ->
+                        new ClientReport(
+                                name(paths.getFirst()),
+                                paths.getFirst().protocol(),
+                                paths.stream().map(path -> path.server().name()).sorted().toList()))
+                .toList();
+    }
+
+    /** A loopback address and the unix socket mean another machine on each server. */
+    private static String name(AttachedClient one) {
+        return one.client().equals("local")
+                        || one.client().startsWith("127.")
+                        || one.client().equals("0:0:0:0:0:0:0:1")
+                ? one.server() + " (local)"
+                : one.client();
+    }
+
+    /** Names the only client, or counts several, for a cell of a table. */
+    static String summary(Optional<List<ClientReport>> clients) {
+        return clients.map(all ->
+                        all.size() > 1
+                                ? all.size() + " clients"
+                                : all.isEmpty() ? "" : all.getFirst().shortName())
+                .orElse("");
+    }
+
+    private String shortName() {
+        return protocol.equals("nvme") ? client.substring(client.lastIndexOf(':') + 1) : client;
+    }
+}
