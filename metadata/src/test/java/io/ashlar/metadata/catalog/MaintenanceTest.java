@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests maintenance mode, on a volume with mirrors on servers 1 to 3 of four. */
@@ -198,9 +199,13 @@ class MaintenanceTest extends CatalogFixture {
     @Test
     void placesNoMirrorThere() {
         enter(4);
-        refused(ErrorCode.UNPLACEABLE, "server-4", createVolume("wide", GIB, 4));
+        assertEquals(
+                Set.of(server(1), server(2), server(3)),
+                addVolume("early", GIB, 4).servers().keySet());
+        Command complete = createVolume("wide", GIB, 0, new VolumePolicy(4, 4));
+        refused(ErrorCode.UNPLACEABLE, "server-4", complete);
         exit(4);
-        assertInstanceOf(Answer.Volume.class, catalog.submit(createVolume("wide", GIB, 4)));
+        assertInstanceOf(Answer.Volume.class, catalog.submit(complete));
     }
 
     @Test

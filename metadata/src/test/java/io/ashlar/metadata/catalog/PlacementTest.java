@@ -24,6 +24,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -189,14 +190,26 @@ class PlacementTest extends CatalogFixture {
     }
 
     @Test
-    void strictZonesAreRefusedWhileAZoneIsDown() {
+    void strictZonesHoldWhileAZoneIsDown() {
         add(1, "a", TIB, 0);
         add(2, "a", TIB, 0);
         add(3, "b", TIB, 0);
         add(4, "c", TIB, 100);
         expire(4);
-        assertRefused(ErrorCode.UNPLACEABLE, "needs 3 zones", create(PLAIN.withStrictZones(true)));
+        assertRefused(
+                ErrorCode.UNPLACEABLE,
+                "needs 3 zones",
+                create(PLAIN.withStrictZones(true).withMinCopies(3)));
         assertEquals(List.of(), tables.volumes().rows());
+        assertEquals(
+                List.of("a", "b"),
+                view(catalog.submit(createVolume("early", GIB, 0, PLAIN.withStrictZones(true))))
+                        .servers()
+                        .values()
+                        .stream()
+                        .map(ServerRow::zone)
+                        .sorted()
+                        .toList());
 
         VolumeRow loose = addVolume("loose", GIB, 3).volume();
         Command tighten =

@@ -16,6 +16,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.List;
@@ -50,8 +51,9 @@ class ReachabilityTest extends CatalogFixture {
         misses(2, 4);
         assertEquals(Set.of(server(4)), cutOff());
 
-        Answer.Rejected four = rejected(createVolume("four", GIB, 4));
+        Answer.Rejected four = rejected(createVolume("four", GIB, 0, new VolumePolicy(4, 4)));
         assertContains(four.message(), "server-4");
+        assertEquals(3, addVolume("later-four", GIB, 4).servers().size());
         VolumeView three = addVolume("three", GIB, 3);
         assertEquals(Set.of(server(1), server(2), server(3)), three.servers().keySet());
     }

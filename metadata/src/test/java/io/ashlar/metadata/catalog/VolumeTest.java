@@ -105,7 +105,7 @@ class VolumeTest extends CatalogFixture {
     void refusesMoreMirrorsThanServersAndNamesThem() {
         expire(2);
         assertContains(
-                refused(ErrorCode.UNPLACEABLE, createVolume("db", GIB, 3)),
+                refused(ErrorCode.UNPLACEABLE, createVolume("db", GIB, 4)),
                 "(server-1, server-3)",
                 "server-2");
     }

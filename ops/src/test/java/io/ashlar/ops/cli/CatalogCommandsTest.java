@@ -54,6 +54,9 @@ class CatalogCommandsTest {
             backup schedule: SetJob SetDrilledJob ProtectJob SetCalendarSchedule
             backup unschedule: RemoveJob
             store add: SetStore
+            notify add: AddReceiver RemoveReceiver
+            notify test: TestReceiver
+            notify remove: RemoveReceiver
             store set: SetStore
             store remove: RemoveStore
             rewrite abandon: StartRewrite EndRewrite
@@ -111,7 +114,7 @@ class CatalogCommandsTest {
             mount, unmount, machine list, machine tokens, machine adopt, cluster shutdown, cluster start,
             host-key list, host-key show,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
-            store kit, store list, store show, login, logout, support-bundle,
+            notify list, store kit, store list, store show, login, logout, support-bundle,
             backup claims, backup delete, backup list, backup prune, backup release, backup repair,
             backup schedules, backup tables, backup verify, rewrite list, hold list, job list,
             bench, attach, detach, server list, status, explain, doctor, events, top, df, console,

@@ -64,9 +64,9 @@ final class Proposals {
     }
 
     private static void add(Event.VolumeCreated created, Map<DeviceId, Usage> taken) {
-        int copies = created.volume().policy().mirrors();
         int next = 0;
         for (ExtentRow extent : created.extents()) {
+            int copies = extent.mirrors().size();
             Usage one = new Usage(1, created.volume().extentSize(extent.index()));
             for (LocationRow at : created.locations().subList(next, next + copies)) {
                 taken.merge(at.device(), one, Usage::plus);

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Plan;
@@ -61,6 +63,17 @@ class ProposalsTest {
                 new Event.Delegated(
                         1, Optional.empty(), Optional.empty(), 0, List.of(), "db", "", creation),
                 0);
+        assertEquals(2, proposals.inFlightUsage().size());
+    }
+
+    @Test
+    void aVolumeThatStartsWithFewerMirrorsUsesOnlyThose() {
+        Catalog catalog = catalog(3);
+        catalog.submit(new Command.ExpireServer(Cluster.server(3), 1));
+        Plan plan = Planner.plan(catalog.tables(), GROUP, createVolume("db", GIB, 3));
+
+        proposals.begin(((Plan.Proposed) plan).event(), 0);
+
         assertEquals(2, proposals.inFlightUsage().size());
     }
 
