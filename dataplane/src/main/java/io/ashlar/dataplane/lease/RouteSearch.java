@@ -41,6 +41,7 @@ final class RouteSearch {
     private final Reply<Route> reply;
     private boolean answered;
     private boolean contactingHolder;
+    private boolean leaseUnavailable = true;
     private ErrorCode code = ErrorCode.UNAVAILABLE;
     private String message = "the metadata group does not answer";
 
@@ -97,6 +98,7 @@ final class RouteSearch {
         if (!answered) {
             Reply<Route> attached =
                     orElse((why, text) -> {
+                        leaseUnavailable = why == ErrorCode.UNAVAILABLE;
                         switch (why) {
                             case HELD -> atHolder(text);
                             case LOCKED -> withKey(text);
@@ -181,8 +183,8 @@ final class RouteSearch {
 
     private boolean awaitsMetadata() {
         return host.epoch()
-                .map(epoch -> epoch.coordinator().awaitsOnlyMetadata())
-                .orElseGet(() -> code == ErrorCode.UNAVAILABLE && missing.isEmpty());
+                .map(epoch -> !epoch.serving() && epoch.coordinator().awaitsOnlyMetadata())
+                .orElseGet(() -> leaseUnavailable && missing.isEmpty());
     }
 
     private void giveUp(Duration timeout) {
