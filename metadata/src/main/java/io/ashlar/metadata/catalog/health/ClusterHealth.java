@@ -33,9 +33,6 @@ import java.util.stream.Stream;
  */
 public final class ClusterHealth {
 
-    /** The maximum number of volumes to describe for each kind of problem. */
-    private static final int MAX_LISTED = 10;
-
     /** Above the number of volumes divided by this, a scan is faster than single reads. */
     private static final int SCAN_DIVISOR = 3;
 
@@ -47,10 +44,11 @@ public final class ClusterHealth {
 
         void add(VolumeRow volume) {
             count++;
-            if (first.size() < MAX_LISTED || volume.name().compareTo(first.getLast().name()) < 0) {
+            if (first.size() < Problem.MAX_LISTED
+                    || volume.name().compareTo(first.getLast().name()) < 0) {
                 first.add(volume);
             }
-            if (first.size() > MAX_LISTED) {
+            if (first.size() > Problem.MAX_LISTED) {
                 first.pollLast();
             }
         }
@@ -71,6 +69,7 @@ public final class ClusterHealth {
     private final Volumes unavailable = new Volumes();
     private final Volumes belowMinCopies = new Volumes();
     private final KeyUse keyUse;
+    private final boolean hasFullFileSystem;
     private int unwritable;
     private int suspectExtents;
 
@@ -86,6 +85,7 @@ public final class ClusterHealth {
         this.degradedIds = new HashSet<>(lacking);
         this.withoutMirror = withoutMirror;
         this.keyUse = KeyUse.of(tables);
+        this.hasFullFileSystem = !health.leader().avoided().fullDevices().isEmpty();
         health.states().suspectExtents().forEach(this::addSuspect);
         for (DeviceRow device : tables.devices().rows()) {
             if (health.states().hung().contains(device.id())) {
@@ -96,7 +96,7 @@ public final class ClusterHealth {
         }
         tables.unsettled().scan((_, volume) -> unsettled.add(volume));
         Set<VolumeId> candidates = candidates();
-        if (candidates.size() > tables.tally().volumes() / SCAN_DIVISOR + MAX_LISTED
+        if (candidates.size() > tables.tally().volumes() / SCAN_DIVISOR + Problem.MAX_LISTED
                 || keyUse.volumes().keySet().stream()
                         .anyMatch(master -> isOut(health.keys().of(master)))) {
             tables.volumes().scan((_, volume) -> count(volume));
@@ -153,6 +153,7 @@ public final class ClusterHealth {
                 || isOut(health.keys().of(volume))) {
             unavailable.add(volume);
         } else if (affected.contains(id)
+                || (onFullDevice.contains(id) && hasFullFileSystem)
                 || (incomplete && (volume.policy().minCopies() > 1 || onFullDevice.contains(id)))) {
             count(volume, health.of(volume));
         } else if (onFullDevice.contains(id)
@@ -218,7 +219,7 @@ public final class ClusterHealth {
                                 .flatMap(volume -> volumes.unavailable(volume).stream()),
                         withOverriddenParent()
                                 .flatMap(volume -> volumes.parentOverridden(volume).stream())
-                                .limit(MAX_LISTED))
+                                .limit(Problem.MAX_LISTED))
                 .flatMap(problems -> problems)
                 .toList();
     }

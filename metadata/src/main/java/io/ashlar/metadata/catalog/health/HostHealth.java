@@ -38,9 +38,6 @@ import java.util.stream.Stream;
  */
 public final class HostHealth {
 
-    /** The maximum number of hosts to describe for each kind of problem. */
-    private static final int MAX_LISTED = 10;
-
     private final TablesView tables;
     private final LeaderView leader;
     private final PathStates states;
@@ -159,7 +156,7 @@ public final class HostHealth {
     /** Groups the publications of the first hosts. The input must be sorted by host. */
     private static Stream<List<HostPaths>> byHost(Stream<HostPaths> sorted) {
         Map<String, List<HostPaths>> hosts = new LinkedHashMap<>();
-        sorted.takeWhile(one -> hosts.size() < MAX_LISTED || hosts.containsKey(one.host()))
+        sorted.takeWhile(one -> hosts.size() < Problem.MAX_LISTED || hosts.containsKey(one.host()))
                 .forEachOrdered(
                         one -> hosts.computeIfAbsent(one.host(), _ -> new ArrayList<>()).add(one));
         return hosts.values().stream();

@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 /** Describes the volumes, snapshots and clones with blocks that no reachable mirror can read. */
 public final class LostBlockProblems {
 
-    private static final int MAX_LISTED = 10;
-
     private LostBlockProblems() {}
 
     /** Returns the first problems of each sort. */
@@ -51,7 +49,7 @@ public final class LostBlockProblems {
                                         .filter(clone -> clone.live()),
                                 VolumeFault.Kind.PARENT_DAMAGED),
                         describe(health, volumes.stream(), VolumeFault.Kind.SNAPSHOT_DAMAGED))
-                .flatMap(problems -> problems.limit(MAX_LISTED))
+                .flatMap(problems -> problems.limit(Problem.MAX_LISTED))
                 .toList();
     }
 

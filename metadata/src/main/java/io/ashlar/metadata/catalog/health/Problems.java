@@ -40,9 +40,6 @@ import java.util.stream.Collectors;
 /** Finds and describes the conditions that need an operator's attention. */
 public final class Problems {
 
-    /** The maximum number of volumes with an unreadable block to describe. */
-    private static final int MAX_LISTED_VOLUMES = 10;
-
     /**
      * The maximum number of mirrors to check for a drain. Later checks reach the others as these
      * move away.
@@ -123,7 +120,7 @@ public final class Problems {
                                 .map(volume -> range.problem(VolumeNames.of(tables, volume)))
                                 .stream())
                 .sorted(Comparator.comparing(Problem::subject))
-                .limit(MAX_LISTED_VOLUMES)
+                .limit(Problem.MAX_LISTED)
                 .forEach(problems::add);
         problems.addAll(SpaceWaits.find(tables, leader, availability));
         problems.addAll(StalledCopies.find(tables, leader));

@@ -28,8 +28,6 @@ final class TokenExpiry {
     /** The warning ends this long after the expiry, when the token's users have noticed it. */
     private static final long EXPIRED_MILLIS = Duration.ofDays(7).toMillis();
 
-    private static final int MAX_LISTED = 10;
-
     private TokenExpiry() {}
 
     /** Returns the problems of the ten tokens that expire first. */
@@ -40,7 +38,7 @@ final class TokenExpiry {
                 .sorted(
                         Comparator.comparing((TokenRow token) -> token.expired(nowMillis))
                                 .thenComparingLong(TokenRow::expiresAtMillis))
-                .limit(MAX_LISTED)
+                .limit(Problem.MAX_LISTED)
                 .map(token -> problem(token, successor(token, tokens), nowMillis))
                 .toList();
     }
