@@ -41,11 +41,6 @@ public record ReceiverRow(
                 name, id, kind, target, settings, sealed, testsRequested + 1, delivery);
     }
 
-    /** Returns a copy for a sender that leaves the test messages to another. */
-    public ReceiverRow withoutTests() {
-        return new ReceiverRow(name, id, kind, target, settings, sealed, 0, delivery);
-    }
-
     @Override
     public String toString() {
         return "receiver " + name;

@@ -15,10 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The options that describe a receiver of notifications. */
 final class ReceiverOptions {
@@ -38,8 +35,6 @@ final class ReceiverOptions {
             this.scheme = scheme;
         }
     }
-
-    @Spec private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--mail",
@@ -210,9 +205,9 @@ final class ReceiverOptions {
                 .orElse("");
     }
 
-    private void require(boolean condition, String usage) {
+    private static void require(boolean condition, String usage) {
         if (!condition) {
-            throw new ParameterException(spec.commandLine(), usage);
+            throw new StorageException(ErrorCode.INVALID, usage);
         }
     }
 }

@@ -83,7 +83,9 @@ public final class EmbeddedCluster implements AutoCloseable {
                 .forEach(config -> {
                     MetadataPeer peer = MetadataPeer.start(config);
                     metadataPeers.add(peer);
-                    stopNotifiers.add(Notifier.start(config.id(), peer.local(), config.tls()));
+                    stopNotifiers.add(
+                            Notifier.start(
+                                    config.id(), config.directory(), peer.local(), config.tls()));
                 });
     }
 

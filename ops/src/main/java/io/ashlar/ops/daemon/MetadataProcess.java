@@ -22,7 +22,8 @@ public final class MetadataProcess implements AutoCloseable {
     private final Runnable stopNotifier;
 
     private MetadataProcess(PeerConfig config, Metrics metrics, MetadataPeer peer) {
-        this.stopNotifier = Notifier.start(config.id(), peer.local(), config.tls());
+        this.stopNotifier =
+                Notifier.start(config.id(), config.directory(), peer.local(), config.tls());
         this.metrics = metrics;
         this.peer = peer;
         this.shown = peer.showIn(metrics);

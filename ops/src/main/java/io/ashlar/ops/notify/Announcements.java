@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -33,11 +34,21 @@ final class Announcements {
     /** How long a resync may take before volumes that are degraded get a message of their own. */
     static final Duration RESYNC_GRACE = SETTLE.multipliedBy(8);
 
-    /** A new leader needs this long to find the problems in {@link #FOUND_SLOWLY} again. */
-    static final Duration REDISCOVERY = Duration.ofMinutes(15);
+    /** How long the resync after maintenance mode may take without a message. */
+    private static final Duration AFTER_MAINTENANCE = Duration.ofHours(1);
 
-    private static final Set<String> FOUND_SLOWLY =
-            Set.of(ProblemKind.COPY_STALLED.id(), ProblemKind.SLOW_PEER.id());
+    /** How long a new leader needs to find the problems of some kinds again. */
+    private static final Map<String, Duration> REDISCOVERY =
+            Map.of(
+                    ProblemKind.COPY_STALLED.id(), Duration.ofMinutes(15),
+                    ProblemKind.SLOW_PEER.id(), Duration.ofMinutes(15),
+                    ProblemKind.HOST_PATHS.id(), Duration.ofMinutes(1));
+
+    /** A server that has restarted needs hours to know again how fast its devices fill. */
+    private static final Duration FILLING_MEMORY = Duration.ofHours(6);
+
+    /** Notices leave the other half of the announced problems to the more urgent ones. */
+    private static final int MAX_NOTICES = Delivery.MAX_ANNOUNCED / 2;
 
     private static final Announced DEGRADED = new Announced(ProblemKind.DEGRADED.id(), "");
 
@@ -57,6 +68,12 @@ final class Announcements {
     /** When each problem began to differ from what the receiver knows. */
     private final Map<Announced, Long> differsSince = new HashMap<>();
 
+    /** When maintenance mode last explained the degraded volumes, if they have stayed degraded. */
+    private OptionalLong plannedAt = OptionalLong.empty();
+
+    /** When each announced problem was last seen. */
+    private final Map<Announced, Long> seenAt = new HashMap<>();
+
     /** Creates the state of a sender that has just taken over. */
     Announcements(long now) {
         startedAt = now;
@@ -68,20 +85,24 @@ final class Announcements {
         situation
                 .problems()
                 .forEach(problem -> current.putIfAbsent(Announced.of(problem), problem));
+        Set<Announced> expected = expected(situation, current.keySet(), now);
         Set<Announced> differing = new HashSet<>();
-        current.keySet().stream()
-                .filter(key -> !known.contains(key) && !situation.expected().contains(key))
-                .limit(Math.max(0, Delivery.MAX_ANNOUNCED - known.size()))
-                .forEach(differing::add);
+        for (Announced key : current.keySet()) {
+            if (known.contains(key)) {
+                seenAt.put(key, now);
+            } else if (!expected.contains(key)
+                    && known.size() + differing.size()
+                            < (isNotice(key) ? MAX_NOTICES : Delivery.MAX_ANNOUNCED)) {
+                differing.add(key);
+            }
+        }
+        seenAt.keySet().retainAll(Set.copyOf(known));
         known.stream()
-                .filter(key -> !current.containsKey(key))
-                .filter(key ->
-                        !FOUND_SLOWLY.contains(key.kind())
-                                || now - startedAt >= REDISCOVERY.toNanos())
+                .filter(key -> !current.containsKey(key) && hasEnded(key, situation, now))
                 .forEach(differing::add);
         differsSince.keySet().retainAll(differing);
         differing.forEach(key -> differsSince.putIfAbsent(key, now));
-        if (!isDue(current.keySet(), situation.expected(), now)) {
+        if (!isDue(current.keySet(), expected, now)) {
             return Optional.empty();
         }
         differing.removeIf(key -> age(key, now) < SETTLE.toNanos());
@@ -94,8 +115,39 @@ final class Announcements {
                 new Change(
                         select(current, differing),
                         known.stream().filter(differing::contains).toList(),
-                        select(current, announced),
+                        Stream.concat(
+                                        select(current, announced).stream(),
+                                        announced.stream()
+                                                .filter(key -> !current.containsKey(key))
+                                                .map(Message::unseen))
+                                .toList(),
                         announced));
+    }
+
+    /** The resync after maintenance is expected too, unless something else has failed. */
+    private Set<Announced> expected(Situation situation, Set<Announced> current, long now) {
+        if (situation.expected().contains(DEGRADED)) {
+            plannedAt = OptionalLong.of(now);
+        } else if (!current.contains(DEGRADED) || situation.hasUnplannedFailure()) {
+            plannedAt = OptionalLong.empty();
+        }
+        Set<Announced> expected = new HashSet<>(situation.expected());
+        if (plannedAt.isPresent() && now - plannedAt.getAsLong() < AFTER_MAINTENANCE.toNanos()) {
+            expected.add(DEGRADED);
+        }
+        return expected;
+    }
+
+    private static boolean isNotice(Announced key) {
+        return Situation.severity(Message.unseen(key)).compareTo(ProblemKind.Severity.NOTICE) >= 0;
+    }
+
+    /** Whether the absence of an announced problem proves its end. */
+    private boolean hasEnded(Announced key, Situation situation, long now) {
+        return !situation.hidden().test(key)
+                && now - startedAt >= REDISCOVERY.getOrDefault(key.kind(), Duration.ZERO).toNanos()
+                && (!key.kind().equals(ProblemKind.DEVICE_FILLING.id())
+                        || now - seenAt.getOrDefault(key, startedAt) >= FILLING_MEMORY.toNanos());
     }
 
     private boolean isDue(Set<Announced> current, Set<Announced> expected, long now) {

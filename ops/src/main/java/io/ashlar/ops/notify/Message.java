@@ -13,8 +13,7 @@ import java.util.stream.Stream;
 /**
  * One notification. Its components are the JSON body of a generic webhook.
  *
- * @param status {@code firing} if a problem has begun, {@code resolved} if problems have only
- *     ended, or {@code test}
+ * @param status "firing" if a problem has begun, "resolved" if problems have only ended, or "test"
  * @param severity that of the worst problem that has begun, or {@code none}
  * @param title one line
  * @param text the whole message for people
@@ -62,11 +61,22 @@ record Message(
                 List.of());
     }
 
+    /** Describes a problem that was announced, and whose present state is not known. */
+    static Problem unseen(Delivery.Announced problem) {
+        return new Problem(problem.kind(), problem.subject(), name(problem));
+    }
+
+    /**
+     * Describes a change.
+     *
+     * @param healthy whether the cluster is known to have no problem at all
+     */
     static Message of(
             String cluster,
             List<Problem> began,
             List<Delivery.Announced> ended,
-            List<Problem> open) {
+            List<Problem> open,
+            boolean healthy) {
         String text =
                 section("Began", began.stream().map(Problem::message))
                         + section("Ended", ended.stream().map(Message::name))
@@ -75,7 +85,7 @@ record Message(
                                 open.stream()
                                         .filter(problem -> !began.contains(problem))
                                         .map(Problem::message))
-                        + (open.isEmpty()
+                        + (healthy
                                 ? "No problem is left."
                                 : "'ashlar explain' shows the causes and what to do.");
         int more = (began.isEmpty() ? ended : began).size() - 1;

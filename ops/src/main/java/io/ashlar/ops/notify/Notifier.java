@@ -11,18 +11,22 @@ import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ReceiverRow;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the notifications of one metadata peer. As the leader it reports the cluster's problems,
- * and records each delivery in the tables. Without a leader it reports that, and can record
- * nothing. Used by one thread. Times are nanoseconds of a monotonic clock.
+ * and records each delivery in the tables. Without a leader it reports that, and records that in
+ * its own directory. Used by one thread. Times are nanoseconds of a monotonic clock.
  */
 public final class Notifier {
 
@@ -43,6 +47,7 @@ public final class Notifier {
     private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
 
     private final String peerId;
+    private final Path directory;
     private final LocalPeer peer;
     private final Supplier<Optional<SealingKey>> key;
     private final ReceiverSession.Dispatcher dispatcher;
@@ -50,47 +55,82 @@ public final class Notifier {
     private final Map<UUID, ReceiverSession> aboutQuorum = new HashMap<>();
     private Situation situation = Situation.CALM;
     private OptionalLong searchedAt = OptionalLong.empty();
-    private String cluster = "";
+    private PeerMemory memory;
+    private boolean hasSeenLeader;
 
     /** Creates a notifier that does nothing but in {@link #poll}. */
-    public Notifier(String peerId, LocalPeer peer, Supplier<Optional<SealingKey>> key) {
-        this(peerId, peer, key, Notifier::dispatch);
+    public Notifier(
+            String peerId, Path directory, LocalPeer peer, Supplier<Optional<SealingKey>> key) {
+        this(
+                peerId,
+                directory,
+                peer,
+                key,
+                (settings, message) -> dispatch(settings, message, () -> {}));
     }
 
     Notifier(
             String peerId,
+            Path directory,
             LocalPeer peer,
             Supplier<Optional<SealingKey>> key,
             ReceiverSession.Dispatcher dispatcher) {
         this.peerId = peerId;
+        this.directory = directory;
+        this.memory = PeerMemory.read(directory);
         this.peer = peer;
         this.key = key;
         this.dispatcher = dispatcher;
     }
 
     /** Starts a thread that polls a notifier, and returns the action that stops it. */
-    public static Runnable start(String peerId, LocalPeer peer, Optional<TlsFiles> tls) {
+    public static Runnable start(
+            String peerId, Path directory, LocalPeer peer, Optional<TlsFiles> tls) {
+        Semaphore wakeUps = new Semaphore(0);
+        // A delivery is recorded at once, because a new leader repeats one that was not.
         Notifier notifier =
                 new Notifier(
-                        peerId, peer, () -> tls.map(TlsFiles::directory).flatMap(SealingKey::in));
-        ScheduledExecutorService thread =
-                Executors.newSingleThreadScheduledExecutor(
+                        peerId,
+                        directory,
+                        peer,
+                        () -> tls.map(TlsFiles::directory).flatMap(SealingKey::in),
+                        (settings, message) -> dispatch(settings, message, wakeUps::release));
+        ExecutorService thread =
+                Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().daemon().name(peerId + "-notifier").factory());
-        var _ =
-                thread.scheduleWithFixedDelay(
-                        notifier::pollSafely, POLL.toNanos(), POLL.toNanos(), TimeUnit.NANOSECONDS);
-        return thread::close;
+        thread.execute(() -> notifier.pollUntilInterrupted(wakeUps));
+        return () -> {
+            thread.shutdownNow();
+            thread.close();
+        };
     }
 
     /** Interrupting a virtual thread also closes the socket on which it waits. */
-    private static Future<?> dispatch(ReceiverSettings settings, Message message) {
+    private static Future<?> dispatch(ReceiverSettings settings, Message message, Runnable then) {
         FutureTask<Message> delivery =
                 new FutureTask<>(() -> {
                     Sender.of(settings).send(message);
                     return message;
                 });
-        Thread.ofVirtual().name("notification").start(delivery);
+        Thread.ofVirtual()
+                .name("notification")
+                .start(() -> {
+                    delivery.run();
+                    then.run();
+                });
         return delivery;
+    }
+
+    private void pollUntilInterrupted(Semaphore wakeUps) {
+        try {
+            while (true) {
+                boolean _ = wakeUps.tryAcquire(POLL.toNanos(), TimeUnit.NANOSECONDS);
+                pollSafely();
+            }
+        } catch (InterruptedException _) {
+            retain(asLeader, List.of());
+            retain(aboutQuorum, List.of());
+        }
     }
 
     private void pollSafely() {
@@ -104,22 +144,50 @@ public final class Notifier {
     /** Starts the deliveries that are due, and records those that have ended. It does not block. */
     public void poll(long now) {
         boolean leads = peer.leads(); // first, so that the rows have all earlier deliveries
-        List<ReceiverRow> rows = peer.receivers();
+        boolean knowsLeader = peer.knowsLeader();
+        hasSeenLeader |= knowsLeader;
+        List<ReceiverRow> rows =
+                hasSeenLeader || memory.equals(PeerMemory.NONE)
+                        ? peer.receivers()
+                        : memory.receivers();
         retain(asLeader, leads ? rows : List.of());
         retain(aboutQuorum, rows);
         if (rows.isEmpty()) {
+            remember(PeerMemory.NONE);
             return;
         }
-        if (cluster.isEmpty()) {
-            cluster = read(new Query.ShowStatus(true), Answer.Status.class).cluster().toString();
+        String cluster =
+                rows.equals(memory.receivers())
+                        ? memory.cluster()
+                        : read(new Query.ShowStatus(true), Answer.Status.class)
+                                .cluster()
+                                .toString();
+        Set<UUID> told = new HashSet<>();
+        for (ReceiverRow row : rows) {
+            // A watchdog notices a lost quorum by the absence of the leader's pings.
+            if (!ReceiverSettings.isWatchdog(row) && reportQuorum(row, cluster, knowsLeader, now)) {
+                told.add(row.id());
+            }
         }
-        Situation quorum = peer.knowsLeader() ? Situation.CALM : Situation.withoutLeader(peerId);
-        rows.forEach(row -> reportQuorum(row, quorum, now));
-        if (!leads) {
+        remember(new PeerMemory(cluster, rows, told));
+        if (leads) {
+            reportProblems(rows, cluster, now);
+        } else {
             searchedAt = OptionalLong.empty();
-            return;
         }
-        if (searchedAt.isEmpty() || now - searchedAt.getAsLong() >= SEARCH_INTERVAL.toNanos()) {
+    }
+
+    private void remember(PeerMemory next) {
+        if (!next.equals(memory)) {
+            memory = next;
+            next.write(directory);
+        }
+    }
+
+    private void reportProblems(List<ReceiverRow> rows, String cluster, long now) {
+        if (!rows.stream().allMatch(ReceiverSettings::isWatchdog)
+                && (searchedAt.isEmpty()
+                        || now - searchedAt.getAsLong() >= SEARCH_INTERVAL.toNanos())) {
             situation = search();
             searchedAt = OptionalLong.of(now);
         }
@@ -133,14 +201,18 @@ public final class Notifier {
         }
     }
 
-    /** Tests and pings are the leader's work. A watchdog notices a lost quorum by their absence. */
-    private void reportQuorum(ReceiverRow row, Situation quorum, long now) {
-        if (row.kind().equals(ReceiverSettings.Kind.WATCHDOG.id())) {
-            return;
-        }
+    /** Returns whether the receiver now believes that this peer has no leader. */
+    private boolean reportQuorum(ReceiverRow row, String cluster, boolean knowsLeader, long now) {
+        List<Delivery.Announced> told =
+                memory.toldOfQuorum().contains(row.id())
+                        ? List.of(new Delivery.Announced(Situation.NO_QUORUM, peerId))
+                        : List.of();
         ReceiverSession session =
-                aboutQuorum.computeIfAbsent(row.id(), _ -> session(row, Delivery.NONE, now));
-        session.poll(row.withoutTests(), cluster, quorum, now);
+                aboutQuorum.computeIfAbsent(
+                        row.id(), _ -> session(row, new Delivery(told, "", 0), now));
+        session.pollQuorum(
+                row, cluster, knowsLeader ? Situation.CALM : Situation.withoutLeader(peerId), now);
+        return !session.delivery().announced().isEmpty();
     }
 
     private ReceiverSession session(ReceiverRow row, Delivery delivery, long now) {

@@ -5,8 +5,11 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.model.Delivery;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ReceiverRow;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -21,9 +24,6 @@ import org.slf4j.LoggerFactory;
  * nanoseconds of a monotonic clock.
  */
 final class ReceiverSession {
-
-    /** The limit for a whole delivery, against a receiver that answers ever so slowly. */
-    static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(20);
 
     private static final int MAX_FAILURE_LENGTH = 200;
 
@@ -72,7 +72,7 @@ final class ReceiverSession {
     /** Collects the result of a delivery, and starts the next one if it is due. */
     void poll(ReceiverRow row, String cluster, Situation situation, long now) {
         inFlight.ifPresent(sent -> collect(row, sent, now));
-        boolean watchdog = row.kind().equals(ReceiverSettings.Kind.WATCHDOG.id());
+        boolean watchdog = ReceiverSettings.isWatchdog(row);
         Optional<Announcements.Change> change =
                 watchdog
                         ? Optional.empty()
@@ -88,12 +88,36 @@ final class ReceiverSession {
         } else if (change.isPresent()) {
             Announcements.Change due = change.get();
             start(
-                    Message.of(cluster, due.began(), due.ended(), due.open()),
+                    Message.of(
+                            cluster,
+                            due.began(),
+                            due.ended(),
+                            due.open(),
+                            due.announced().isEmpty() && situation.problems().isEmpty()),
                     new Delivery(due.announced(), "", row.testsRequested()),
                     now);
         } else if (!delivery.failure().isEmpty()) {
             start(Message.reachableAgain(cluster, delivery.failure()), unchanged, now);
         }
+    }
+
+    /**
+     * Like {@link #poll}, for the messages about the quorum. Tests, and the other problems, which
+     * these messages list as open, are the leader's work.
+     */
+    void pollQuorum(ReceiverRow row, String cluster, Situation quorum, long now) {
+        inFlight.ifPresent(sent -> collect(row, sent, now));
+        announcements
+                .poll(quorum, delivery.announced(), now)
+                .filter(_ -> inFlight.isEmpty() && now - retryAt >= 0)
+                .ifPresent(due -> {
+                    List<Problem> open = new ArrayList<>(due.open());
+                    row.delivery().announced().forEach(key -> open.add(Message.unseen(key)));
+                    start(
+                            Message.of(cluster, due.began(), due.ended(), open, false),
+                            new Delivery(due.announced(), "", 0),
+                            now);
+                });
     }
 
     private void start(Message message, Delivery onSuccess, long now) {
@@ -103,14 +127,14 @@ final class ReceiverSession {
             pingAt = now + Duration.ofSeconds(known.periodSeconds()).toNanos();
             result = dispatcher.start(known, message);
         } catch (StorageException e) {
-            pingAt = now + DELIVERY_TIMEOUT.toNanos();
+            pingAt = now + Sender.TIMEOUT.toNanos();
             result = CompletableFuture.failedFuture(e);
         }
         inFlight = Optional.of(new InFlight(result, now, onSuccess));
     }
 
     private void collect(ReceiverRow row, InFlight sent, long now) {
-        if (now - sent.since >= DELIVERY_TIMEOUT.toNanos()) {
+        if (now - sent.since >= Sender.TIMEOUT.toNanos()) {
             sent.result.cancel(true);
         }
         switch (sent.result.state()) {
@@ -123,11 +147,7 @@ final class ReceiverSession {
             }
             case FAILED -> failed(row, sent, Reason.of(sent.result.exceptionNow()), now);
             case CANCELLED ->
-                    failed(
-                            row,
-                            sent,
-                            "no answer within " + DELIVERY_TIMEOUT.toSeconds() + " s",
-                            now);
+                    failed(row, sent, "no answer within " + Sender.TIMEOUT.toSeconds() + " s", now);
         }
     }
 
@@ -146,6 +166,7 @@ final class ReceiverSession {
         inFlight = Optional.empty();
         delivery = new Delivery(delivery.announced(), failure, sent.onSuccess.testsDone());
         retryAt = now + backoff.next().toNanos();
+        pingAt = retryAt - pingAt < 0 ? retryAt : pingAt;
     }
 
     /** Ends a delivery that is in flight. */

@@ -104,4 +104,8 @@ public record ReceiverSettings(
     public String toString() {
         return "the settings of a receiver";
     }
+
+    static boolean isWatchdog(ReceiverRow row) {
+        return row.kind().equals(Kind.WATCHDOG.id());
+    }
 }

@@ -1,24 +1,23 @@
 package io.ashlar.ops.notify;
 
+import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** Delivers messages to one receiver. A call blocks, and ends when its thread is interrupted. */
 interface Sender {
 
-    /** The timeout of each step of a delivery. */
-    Duration TIMEOUT = Duration.ofSeconds(10);
+    /** The timeout of a delivery. A sender applies it to each step, and its caller to the whole. */
+    Duration TIMEOUT = Duration.ofSeconds(20);
 
     /**
      * Delivers a message.
@@ -40,23 +39,16 @@ interface Sender {
 
     private static SSLContext tls(String authorities) {
         try {
-            if (authorities.isEmpty()) {
-                return SSLContext.getDefault();
+            List<Certificate> trusted =
+                    authorities.isEmpty()
+                            ? SystemAuthorities.read(
+                                    Optional.ofNullable(System.getenv("SSL_CERT_FILE")))
+                            : SystemAuthorities.parse(authorities);
+            if (trusted.isEmpty()) {
+                throw new CertificateException("there is no PEM certificate");
             }
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (Certificate authority :
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificates(
-                                    new ByteArrayInputStream(
-                                            authorities.getBytes(StandardCharsets.UTF_8)))) {
-                trusted.setCertificateEntry("ca-" + trusted.size(), authority);
-            }
-            TrustManagerFactory trust =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trusted);
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(null, SystemAuthorities.trusting(trusted), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new StorageException(

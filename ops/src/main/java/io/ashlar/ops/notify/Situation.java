@@ -12,8 +12,10 @@ import io.ashlar.metadata.model.ServerState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,15 +25,21 @@ import java.util.stream.Stream;
  * @param problems the causes first, and then by severity
  * @param expected those that follow from maintenance mode. They are not announced, but one that was
  *     announced before has not ended either
+ * @param hidden whether a problem might last, although it is not listed
  */
-record Situation(List<Problem> problems, Set<Delivery.Announced> expected) {
+record Situation(
+        List<Problem> problems,
+        Set<Delivery.Announced> expected,
+        Predicate<Delivery.Announced> hidden) {
 
     /** {@code status} counts the servers that are down, but has no problem for them. */
     static final String SERVER_DOWN = "server-down";
 
+    static final String DEVICE_FAILED = "device-failed";
+
     static final String NO_QUORUM = "no-quorum";
 
-    static final Situation CALM = new Situation(List.of(), Set.of());
+    static final Situation CALM = new Situation(List.of(), Set.of(), _ -> false);
 
     /** The kinds that any server causes while it is down. */
     private static final Set<String> OF_ABSENT_SERVER =
@@ -62,7 +70,7 @@ record Situation(List<Problem> problems, Set<Delivery.Announced> expected) {
             if (device.state() == DeviceState.FAILED) {
                 all.add(
                         new Problem(
-                                "device-failed",
+                                DEVICE_FAILED,
                                 device.server() + ":" + device.path(),
                                 "device %s of server '%s' has failed"
                                         .formatted(device.path(), device.server())));
@@ -80,7 +88,42 @@ record Situation(List<Problem> problems, Set<Delivery.Announced> expected) {
                         .filter(problem ->
                                 followsFromMaintenance(problem, status, servers.servers()))
                         .map(Delivery.Announced::of)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                hidden(status, servers.servers()));
+    }
+
+    /** The status cuts long lists short, and a server that is down reports nothing. */
+    private static Predicate<Delivery.Announced> hidden(
+            Answer.Status status, List<ServerRow> servers) {
+        Map<String, Long> listed =
+                status.problems().stream()
+                        .collect(Collectors.groupingBy(Problem::kind, Collectors.counting()));
+        return key ->
+                (listed.getOrDefault(key.kind(), 0L) == Problem.MAX_LISTED
+                                && !key.subject().isEmpty())
+                        || (ProblemKind.withId(key.kind())
+                                        .map(ProblemKind::subject)
+                                        .filter(subject ->
+                                                subject == ProblemKind.Subject.SERVER
+                                                        || subject == ProblemKind.Subject.DEVICE)
+                                        .isPresent()
+                                && servers.stream()
+                                        .anyMatch(row ->
+                                                row.state() != ServerState.ALIVE
+                                                        && isOn(key.subject(), row)));
+    }
+
+    private static boolean isOn(String subject, ServerRow server) {
+        return subject.equals(server.id().name()) || subject.startsWith(server.id().name() + ":");
+    }
+
+    /** Whether a server or a device has failed outside maintenance mode. */
+    boolean hasUnplannedFailure() {
+        return problems.stream()
+                .map(Delivery.Announced::of)
+                .anyMatch(key ->
+                        Set.of(SERVER_DOWN, DEVICE_FAILED).contains(key.kind())
+                                && !expected.contains(key));
     }
 
     /** The situation of a peer that has had no leader for a while. */
@@ -92,7 +135,8 @@ record Situation(List<Problem> problems, Set<Delivery.Announced> expected) {
                                 peer,
                                 "metadata peer %s has no leader: the group has lost its quorum, or this peer is cut off. Without a quorum, no volume can be attached or fail over"
                                         .formatted(peer))),
-                Set.of());
+                Set.of(),
+                _ -> false);
     }
 
     /** All degraded volumes are one problem, because the status lists only the first ones. */
@@ -114,7 +158,11 @@ record Situation(List<Problem> problems, Set<Delivery.Announced> expected) {
     private static boolean followsFromMaintenance(
             Problem problem, Answer.Status status, List<ServerRow> servers) {
         if (OF_ABSENT_SERVER.contains(problem.kind())) {
-            return servers.stream().anyMatch(ServerRow::inMaintenance)
+            return servers.stream()
+                            .filter(ServerRow::inMaintenance)
+                            .anyMatch(row ->
+                                    row.state() != ServerState.ALIVE
+                                            || !problem.is(ProblemKind.HOST_PATHS))
                     && servers.stream()
                             .allMatch(
                                     row -> row.inMaintenance() || row.state() == ServerState.ALIVE);
@@ -125,30 +173,23 @@ record Situation(List<Problem> problems, Set<Delivery.Announced> expected) {
     }
 
     private static boolean concerns(Problem problem, ServerRow server, Answer.Status status) {
-        String name = server.id().name();
         return switch (ProblemKind.withId(problem.kind())
                 .map(ProblemKind::subject)
                 .orElse(ProblemKind.Subject.SERVER)) {
-            case SERVER, DEVICE ->
-                    problem.subject().equals(name) || problem.subject().startsWith(name + ":");
+            case SERVER, DEVICE -> isOn(problem.subject(), server);
             case PEER ->
-                    problem.subject().equals(name)
-                            || (!server.peerAddress().isLoopback()
-                                    && status.peers().stream()
-                                            .anyMatch(peer ->
-                                                    peer.startsWith(problem.subject() + "@")
-                                                            && HostPort.parse(
-                                                                            peer.substring(
-                                                                                    peer
-                                                                                                    .lastIndexOf(
-                                                                                                            '@')
-                                                                                            + 1))
-                                                                    .host()
-                                                                    .equalsIgnoreCase(
-                                                                            server.peerAddress()
-                                                                                    .host())));
+                    isOn(problem.subject(), server)
+                            || status.peers().stream()
+                                    .filter(peer -> peer.startsWith(problem.subject() + "@"))
+                                    .anyMatch(peer -> sharesHost(peer, server));
             default -> false;
         };
+    }
+
+    private static boolean sharesHost(String peer, ServerRow server) {
+        HostPort address = HostPort.parse(peer.substring(peer.lastIndexOf('@') + 1));
+        return !address.isLoopback()
+                && address.host().equalsIgnoreCase(server.peerAddress().host());
     }
 
     static ProblemKind.Severity severity(Problem problem) {
@@ -168,6 +209,7 @@ record Situation(List<Problem> problems, Set<Delivery.Announced> expected) {
                                 !problem.is(ProblemKind.RECEIVER_FAILING)
                                         || !problem.subject().equals(name))
                         .toList(),
-                expected);
+                expected,
+                hidden);
     }
 }

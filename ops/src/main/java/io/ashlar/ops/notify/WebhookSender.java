@@ -94,12 +94,7 @@ final class WebhookSender implements Sender {
             case SLACK ->
                     json(
                             request,
-                            Map.of(
-                                    "text",
-                                    escapeForSlack(
-                                            truncate(message.title() + "\n" + message.text())),
-                                    "mrkdwn",
-                                    false));
+                            Map.of("text", quoteForSlack(message.title() + "\n" + message.text())));
             case NTFY ->
                     request.header("Title", encodeHeader(message.title()))
                             .header("Priority", message.isUrgent() ? "high" : "default")
@@ -117,9 +112,15 @@ final class WebhookSender implements Sender {
                 .build();
     }
 
-    /** Slack reads links and mentions in angle brackets. */
-    private static String escapeForSlack(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+    /** Slack reads links and mentions in angle brackets, and Mattermost outside a code block. */
+    private static String quoteForSlack(String text) {
+        return "```\n"
+                + truncate(text)
+                        .replace('`', '\'')
+                        .replace("&", "&amp;")
+                        .replace("<", "&lt;")
+                        .replace(">", "&gt;")
+                + "\n```";
     }
 
     /** Encodes text as in RFC 2047, unless it is ASCII that cannot be taken for that encoding. */
