@@ -39,7 +39,6 @@ class Inbox:
             check(len(titles) == len(starts) and all(
                 title.startswith(f"[Ashlar] {start}") for title, start in zip(titles, starts)),
                 f"expected {starts}, but got {titles}")
-            print(" ", titles, flush=True)
             titles.clear()
 
 
@@ -67,6 +66,7 @@ def notify(cluster: Cluster) -> None:
         cluster.ashlar("metadata", "transfer", "m3")
         inbox.expect("resolved: server-down (s3)")
 
+        time.sleep(2)  # a leader that dies before it has recorded a delivery causes a repetition
         cluster.kill("m2")
         cluster.kill("m3")
         inbox.expect("no-quorum (m1)")

@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.DrillRun;
@@ -32,6 +33,7 @@ import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.ReceiverRow;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
@@ -288,6 +290,19 @@ final class PairCommands {
                                 Optional.empty())),
                 new Command.SetStore(new StoreRow("main", "/main", "id", "sealed", "")),
                 new Command.RemoveStore("main", "id"),
+                new Command.AddReceiver(
+                        new ReceiverRow(
+                                "hook",
+                                new UUID(9, 6),
+                                "webhook",
+                                "host",
+                                "{}",
+                                false,
+                                0,
+                                Delivery.NONE)),
+                new Command.TestReceiver("hook", new UUID(9, 6)),
+                new Command.RecordDelivery("hook", new UUID(9, 6), new Delivery(List.of(), "", 1)),
+                new Command.RemoveReceiver("hook", new UUID(9, 6)),
                 Command.setSchedule(
                         List.of("db"), ScheduleSettings.ofSnapshots(weekly, 2).with(calendar), 0),
                 Command.setSchedule(

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 /** Checks the invariants of tokens and names over random commands, some of them applied late. */
 class TokenLawsTest {
 
-    private static final int COMMANDS = 4000;
+    private static final int COMMANDS = 6000;
 
     private final MemoryTables tables = new MemoryTables();
     private final Set<TokenKey> succeeded = new HashSet<>();

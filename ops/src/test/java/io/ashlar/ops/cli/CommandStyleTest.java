@@ -38,7 +38,7 @@ class CommandStyleTest extends OnFakeSite {
                     "login|logout|support-bundle",
                     "volume (create|etag|grow|handover|override|purge|reconnect|rekey|rename)",
                     "volume (undelete|(un)?protect|(un)?publish)|snapshot (diff|mark)|(un)?mount",
-                    "store (add|set|kit)",
+                    "store (add|set|kit)|notify (add|test)",
                     "backup (claims|tables)|replication (demote|set|test)|rewrite abandon",
                     "host-key (create|rotate|confirm)",
                     "machine (adopt|revoke-token|set|tokens?)",

@@ -112,7 +112,7 @@ class LoginTest extends CommandRunner {
                     "replication (add|create|delete|demote|promote|rejoin|set|test)",
                     "metadata (add|export|remove|transfer)|bench|doctor|resume|console|settings",
                     "(remote|rewrite|hold|token|cluster|host-key) .*",
-                    "store (?!list).*|machine (?!list|adopt).*|support-bundle");
+                    "store (?!list).*|machine (?!list|adopt).*|support-bundle|notify .*");
 
     @AutoClose private final TestApi api;
     private final Path home;
