@@ -25,6 +25,8 @@ import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.Assignment;
+import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.CertificateRow;
@@ -35,6 +37,7 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceGeneration;
@@ -83,6 +86,7 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.PrefixUsage;
+import io.ashlar.metadata.model.ProbeReport;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Publications;
@@ -91,6 +95,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.ReceiptNumber;
 import io.ashlar.metadata.model.ReceiptRange;
+import io.ashlar.metadata.model.ReceiverRow;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
@@ -405,6 +410,19 @@ public final class Samples {
             new SnapshotLabels(new SnapshotKey(VOLUME, new SnapshotId(9)), LABELS);
     private static final StoreRow STORE =
             new StoreRow("main", "s3://b/p", "0a1b", "sealed", "/kit");
+    private static final ReceiverRow RECEIVER =
+            new ReceiverRow(
+                    "admins",
+                    new UUID(9, 6),
+                    "mail",
+                    "ops@example.com",
+                    "secret",
+                    true,
+                    2,
+                    new Delivery(
+                            List.of(new Delivery.Announced("server-down", "s1")), "refused", 1));
+    private static final AttachedClient CLIENT =
+            new AttachedClient(VOLUME, SERVER, "nbd", "10.0.0.9");
     private static final ScheduleCalendar CALENDAR =
             new ScheduleCalendar("Europe/Berlin", "sunday");
     private static final SelectorRow SELECTOR = new SelectorRow(320, LABELS, SELECTED_BACKUPS);
@@ -674,7 +692,11 @@ public final class Samples {
                         List.of(MachineSamples.TOKEN),
                         "created"),
                 new Event.HostKeyChanged("nqn.h", Optional.empty(), Optional.of(HOST_KEY)),
-                new Event.RequestsExpired(List.of(UUID_1)));
+                new Event.RequestsExpired(List.of(UUID_1)),
+                new Event.ReceiverAdded(RECEIVER),
+                new Event.ReceiverRemoved("admins", RECEIVER.id()),
+                new Event.ReceiverTestRequested("admins", RECEIVER.id()),
+                new Event.DeliveryRecorded("admins", RECEIVER.id(), RECEIVER.delivery()));
     }
 
     static List<Command> commands() {
@@ -898,7 +920,11 @@ public final class Samples {
                 new Command.RotateHostKey("nqn.h", "bmV3"),
                 new Command.ConfirmHostKey("nqn.h", "bmV3", true),
                 new Command.RemoveHostKey("nqn.h", true),
-                new Command.ExpireRequests(List.of(UUID_1)));
+                new Command.ExpireRequests(List.of(UUID_1)),
+                new Command.AddReceiver(RECEIVER),
+                new Command.RemoveReceiver("admins", RECEIVER.id()),
+                new Command.TestReceiver("admins", RECEIVER.id()),
+                new Command.RecordDelivery("admins", RECEIVER.id(), RECEIVER.delivery()));
     }
 
     private static final ServerReport REPORT =
@@ -1083,7 +1109,24 @@ public final class Samples {
                                 ServerReport.NONE.withLoad(
                                         ServerLoad.NONE.withHostKeys(new HostKeyStatus(3, 1))))),
                 new Ask.Of(new Query.ReadSnapshot(new VolumeId(7), new SnapshotId(9))),
-                new Ask.Of(new Query.ReadOlderNewsPage(7, 100)));
+                new Ask.Of(new Query.ReadOlderNewsPage(7, 100)),
+                new Ask.Of(new Query.ListReceivers()),
+                new Ask.Of(new Query.ReportClients(SERVER, 7, List.of(CLIENT))),
+                new Ask.Of(new Query.ListClients(List.of(VOLUME))),
+                new Ask.Of(
+                        new Query.Heartbeat(
+                                SERVER,
+                                7,
+                                ServerReport.NONE.withLoad(
+                                        ServerLoad.NONE.withProbes(
+                                                new ProbeReport(
+                                                        List.of(
+                                                                new ProbeReport.Link(
+                                                                        SERVER, -8, 1, 2, 3, 4, 5,
+                                                                        6)),
+                                                        List.of(0, 900),
+                                                        7,
+                                                        8))))));
     }
 
     static List<Reply> replies() {
@@ -1621,7 +1664,27 @@ public final class Samples {
                 new Reply.Answered(
                         new Answer.HostKeyList(List.of(HOST_KEY), Optional.of("nqn.i"), 3)),
                 new Reply.Answered(
-                        new Answer.TablePart(List.of(new TableRow.HostKey(HOST_KEY)), true)));
+                        new Answer.TablePart(List.of(new TableRow.HostKey(HOST_KEY)), true)),
+                new Reply.Answered(new Answer.Receivers(List.of(RECEIVER))),
+                new Reply.Answered(
+                        new Answer.TablePart(List.of(new TableRow.Receiver(RECEIVER)), true)),
+                new Reply.Answered(new Answer.Clients(List.of(CLIENT), true)),
+                new Reply.Answered(
+                        new Answer.Servers(
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                Map.of(),
+                                List.of(),
+                                Optional.of(new Avoided(Set.of(SERVER), Set.of(DEVICE))))),
+                new Reply.Answered(
+                        new Answer.Servers(
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                Map.of(),
+                                List.of(),
+                                Optional.of(Avoided.NONE))));
     }
 
     /** Puts one row into every table. */
@@ -1650,6 +1713,7 @@ public final class Samples {
         tables.table(Schema.SELECTORS).put(SELECTOR.id(), SELECTOR);
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.STORES).put(STORE.name(), STORE);
+        tables.table(Schema.RECEIVERS).put(RECEIVER.name(), RECEIVER);
         tables.table(Schema.CALENDARS).put(7L, CALENDAR);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
         tables.table(Schema.DELETED_VOLUMES).put(DELETED.key(), DELETED);
