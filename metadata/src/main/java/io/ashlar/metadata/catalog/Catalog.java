@@ -103,7 +103,8 @@ public final class Catalog implements MetadataClient {
                         Reachability.cutOff(tables, reports),
                         Map.of(PEER, Event.LEVEL),
                         Map.of(),
-                        nowMillis));
+                        nowMillis,
+                        reachability.impairments(tables)));
     }
 
     /** Returns the current tables, for invariant checks. */

@@ -64,6 +64,16 @@ public record ClientReport(
                         .map(_ -> merge(byVolume.getOrDefault(volume, List.of())));
     }
 
+    /** Hides the NVMe hosts' NQNs and paths. An NQN is all that a host without a key must know. */
+    public static List<ClientReport> withoutHostNames(List<ClientReport> clients) {
+        return clients.stream()
+                .map(one ->
+                        one.protocol.equals("nvme")
+                                ? new ClientReport("NVMe host", one.protocol, List.of())
+                                : one)
+                .toList();
+    }
+
     private static List<ClientReport> merge(List<AttachedClient> connections) {
         return connections.stream()
                 .collect(

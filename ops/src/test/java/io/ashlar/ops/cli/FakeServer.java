@@ -7,18 +7,22 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NvmeConnection;
+import io.ashlar.metadata.model.ProbeReport;
+import io.ashlar.metadata.model.ProbeWindows;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SpaceDemand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +57,12 @@ final class FakeServer {
     long nonce;
     boolean up;
     boolean firewalled;
+    boolean starved;
+    final List<AttachedClient> clients = new ArrayList<>();
+
+    /** The servers with which it cannot exchange large packets. */
+    final Set<String> smallMtuWith = new HashSet<>();
+
     boolean nvme;
     int level = ServerReport.ABILITIES;
     final Map<HostSubsystem, NvmeConnection> connections = new HashMap<>();
@@ -148,7 +158,27 @@ final class FakeServer {
                         List.of(),
                         level,
                         keys,
-                        outdated ? load : load.withDeviceChecks(checks)));
+                        outdated ? load : load.withDeviceChecks(checks).withProbes(probes(all))));
+    }
+
+    private ProbeReport probes(Collection<FakeServer> all) {
+        return new ProbeReport(
+                all.stream()
+                        .filter(other -> other.up && !other.id.equals(id))
+                        .map(other ->
+                                new ProbeReport.Link(
+                                        other.id,
+                                        other.nonce,
+                                        1,
+                                        0,
+                                        smallMtuWith.contains(other.id.name()) ? 1 : 0,
+                                        0,
+                                        0,
+                                        0))
+                        .toList(),
+                Collections.nCopies(ProbeWindows.KEPT, starved ? 50_000 : 100),
+                0,
+                0);
     }
 
     List<DeviceId> devices() {

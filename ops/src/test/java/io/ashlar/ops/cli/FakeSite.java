@@ -76,6 +76,8 @@ final class FakeSite implements MetadataClient {
 
     final Set<String> peersDown = new HashSet<>();
 
+    final Set<String> slowPeers = new HashSet<>();
+
     /** The bytes in each mirror of a volume. */
     private final Map<VolumeId, Long> written = new HashMap<>();
 
@@ -259,6 +261,9 @@ final class FakeSite implements MetadataClient {
         catalog.ask(report);
         heard.heard(heartbeat);
         heard.heard(report);
+        if (!server.outdated) {
+            heard.heard(new Query.ReportClients(server.id, server.nonce, server.clients));
+        }
         if (server.level >= Feature.HOST_PATHS.serverLevel()) {
             Query.ReportPaths paths =
                     new Query.ReportPaths(
@@ -294,7 +299,8 @@ final class FakeSite implements MetadataClient {
                         Reachability.cutOff(catalog.tables(), reports),
                         levels,
                         Map.of(),
-                        now));
+                        now,
+                        heard.impairments(catalog.tables()).withSlowPeers(slowPeers)));
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.volume.InitialCopies;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.Caller;
 import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.Tagged;
@@ -107,6 +108,7 @@ record Volume(
         Function<VolumeId, Optional<List<ClientReport>>> clients =
                 ClientReport.ask(
                         call.cluster()::ask, listed.volumes().stream().map(VolumeRow::id).toList());
+        boolean anonymous = call.token().equals(Caller.ANONYMOUS);
         List<Volume> volumes = new ArrayList<>();
         for (VolumeRow row : listed.volumes()) {
             Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(row.id()));
@@ -118,7 +120,9 @@ record Volume(
                             condition.map(VolumeCondition::counts).or(() -> health),
                             Optional.of(ConditionReport.of(condition)),
                             Optional.empty(),
-                            clients.apply(row.id())));
+                            clients.apply(row.id())
+                                    .map(all ->
+                                            anonymous ? ClientReport.withoutHostNames(all) : all)));
         }
         return volumes;
     }

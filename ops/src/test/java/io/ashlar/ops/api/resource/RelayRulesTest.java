@@ -34,6 +34,7 @@ class RelayRulesTest {
             StartDrill StartJob StartOperation StartRewrite SwitchBalancer UpdateOperation
             UpdateRewrite
             ConfirmHostKey CreateHostKey RemoveHostKey RotateHostKey
+            AddReceiver RecordDelivery RemoveReceiver TestReceiver
             """;
     private static final String REFUSED_QUERIES =
             """
@@ -41,7 +42,7 @@ class RelayRulesTest {
             ListNeglected ListOverrideCandidates ListProtectedStores ListPublished ListRemotes
             ListReplanned ListRewrites ListSubsystems ListTokens ListUnusedLeases NextDrill
             ReadStore ReportPaths ReportSizes RunnerHeartbeat SelectNeededMirrors ShowSpace
-            ListHostKeys
+            ListHostKeys ListReceivers ReportClients
             """;
 
     private final Call call = TestCalls.anonymous(new FaultyClient());
