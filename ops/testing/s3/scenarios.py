@@ -2,6 +2,7 @@
 
 import dataclasses
 import re
+import zipfile
 from collections.abc import Callable
 
 from ..harness.processes import Process, check
@@ -197,6 +198,11 @@ def named_store(setup: Setup) -> None:
         ashlar("store", "set", "main", "--endpoint", Proxy(setup.minio.bucket.port).url,
                "--save-kit", f"{kit}.2").succeeds()
         ashlar("backup", "drill", "named").succeeds()
+    ashlar("support-bundle", cluster.scratch / "bundle.zip").succeeds()
+    with zipfile.ZipFile(cluster.scratch / "bundle.zip") as bundle:
+        bundled = "".join(bundle.read(name).decode() for name in bundle.namelist())
+    check(f"s3://{NAME}/named" in bundled, "the support bundle lacks the store")
+    check(SECRET_KEY not in bundled, "the support bundle has the store's secret key")
     ashlar("volume", "delete", "named", "--purge").succeeds()
     ashlar("store", "remove", "main", "--kit", kit).succeeds()
     ashlar("store", "add", "--kit", kit).succeeds()

@@ -53,6 +53,7 @@ final class SupportBundleCommand implements Runnable {
                     "store list",
                     "replication list",
                     "remote list",
+                    "notify list",
                     "rewrite list",
                     "job list");
 

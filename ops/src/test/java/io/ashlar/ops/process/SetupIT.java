@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import io.ashlar.ops.testing.ZipContent;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +105,27 @@ class SetupIT {
         on(1, "token create site --role admin >token");
         on(1, "remote add other --url https://127.0.0.1:1 --token-file token");
         on(1, "host-key create nqn.2014-08.org.example:host >>secrets");
+        shell(
+                "openssl rand -hex 16 >hook-path; openssl rand -hex 16 >hook-token; cat hook-* >>secrets");
+        HttpServer webhook =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        exchange.sendResponseHeaders(200, -1);
+                    }
+                });
+        webhook.start();
+        try {
+            on(
+                    1,
+                    "notify add chat --webhook http://127.0.0.1:%s/$(cat hook-path) --secret-file hook-token"
+                            .formatted(webhook.getAddress().getPort()));
+        } finally {
+            webhook.stop(0);
+        }
+        shell("! " + command(1, "notify test chat")); // its failure is logged
         String sources =
                 shell(
                         "cat secrets token node1/{master.keys,runner.env} node1/tls/*.key"
@@ -122,6 +146,7 @@ class SetupIT {
         assertFalse(on(1, procedure).contains("cluster/"));
         Map<String, String> whole = ZipContent.of(scratch.resolve("bundle.zip"));
         assertContains(whole.getOrDefault("cluster/store-list.json", ""), "main");
+        assertContains(whole.getOrDefault("cluster/notify-list.json", ""), "cannot connect");
         shell("kill -STOP $(cat node1/metadata.pid)");
         assertContains(on(1, "support-bundle frozen.zip"), "lacks cluster/status.json");
         Map<String, String> frozen = ZipContent.of(scratch.resolve("frozen.zip"));
