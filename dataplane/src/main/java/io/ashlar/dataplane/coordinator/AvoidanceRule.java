@@ -26,9 +26,6 @@ final class AvoidanceRule {
     /** How long writes wait to learn whether other files have filled a member's file system. */
     private static final long FULL_GRACE = Duration.ofSeconds(4).toNanos();
 
-    /** With less free space than this, a member is about to be full. */
-    private static final long MIN_SPACE = 64 << 20;
-
     private final ExtentState state;
     private final Flushes flushes;
     private long idleAt;
@@ -118,7 +115,7 @@ final class AvoidanceRule {
     }
 
     private static boolean hasSpace(MirrorSession session) {
-        return session.freeBytes() >= MIN_SPACE;
+        return session.freeBytes() >= SlowDeviceLimits.MIN_FREE_BYTES;
     }
 
     private boolean isInUse() {

@@ -96,8 +96,11 @@ final class FailureDetector {
         ServerId server = session.server();
         return liveness.isJudged(server)
                 && !liveness.impaired(server)
-                && (liveness.brokeWithin(server, slowLimit(), state.now())
-                        || serverSilent(session, timing.stallLimit()));
+                && (hasUnstableLink(session) || serverSilent(session, timing.stallLimit()));
+    }
+
+    boolean hasUnstableLink(MirrorSession session) {
+        return liveness.brokeWithin(session.server(), slowLimit(), state.now());
     }
 
     private long slowLimit() {

@@ -25,6 +25,8 @@ final class Membership {
 
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
+    private static final long TRUST_NANOS = Duration.ofMinutes(1).toNanos();
+
     private final ExtentState state;
     private final Writes writes;
     private final Flushes flushes;
@@ -37,7 +39,7 @@ final class Membership {
 
     private final Set<MirrorId> lost = new HashSet<>();
     private Command.@Nullable MemberChange proposed;
-    private boolean trustsOwnLink;
+    private long trustsOwnLinkUntil;
 
     /** Members whose removal waits for a fresh reply from another member. */
     private final Map<MirrorId, Due> leaving = new HashMap<>();
@@ -53,6 +55,7 @@ final class Membership {
         this.writes = writes;
         this.flushes = flushes;
         this.avoidance = avoidance;
+        this.trustsOwnLinkUntil = state.now();
     }
 
     /** Marks a member for removal because its device failed or lost data. */
@@ -147,20 +150,26 @@ final class Membership {
      * Removing them would leave the only copy on the faulty server.
      */
     boolean suspectsOwnLink() {
-        if (trustsOwnLink) {
-            return false;
-        }
+        boolean overdue = false; // an idle link is silent, too
         for (MirrorSession session : state.required()) {
-            if (state.member(session) && !session.local() && !isOutOfContact(session)) {
-                return false;
+            if (state.member(session) && !session.local()) {
+                if (!isOutOfContact(session)) {
+                    return false;
+                }
+                overdue |=
+                        !session.ready()
+                                || !keepsUp(session)
+                                || session.silentFor(state.now()) > state.timing.stallLimit();
             }
         }
-        return state.copies(session -> !session.local()) > 1;
+        return overdue
+                && state.now() - trustsOwnLinkUntil >= 0
+                && state.copies(session -> !session.local()) > 1;
     }
 
-    /** Turns {@link #suspectsOwnLink} off, because no other server has taken the volume. */
+    /** Suspends {@link #suspectsOwnLink}, because no other server has taken the volume. */
     void trustOwnLink() {
-        trustsOwnLink = true;
+        trustsOwnLinkUntil = state.now() + TRUST_NANOS;
     }
 
     private boolean isOutOfContact(MirrorSession member) {
@@ -292,7 +301,7 @@ final class Membership {
     private boolean holdsEverything(MirrorSession session, LeaveReason why) {
         return session.ready()
                 && !session.suspect()
-                && (why == LeaveReason.RETIRING || why == LeaveReason.IMPAIRED_SERVER
+                && ((why == LeaveReason.RETIRING || why == LeaveReason.IMPAIRED_SERVER)
                         ? keepsUp(session)
                         : writes.hasAll(session))
                 && session.readLeaseValid(state.now())

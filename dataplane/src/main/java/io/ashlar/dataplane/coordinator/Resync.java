@@ -717,9 +717,15 @@ final class Resync {
         };
     }
 
-    /** Whether clients would outrun a target on a slow device that may join. */
+    /**
+     * Whether clients would outrun a slow target that may join. They do not wait for an impaired
+     * server whose link keeps breaking, because their writes may never arrive there.
+     */
     boolean throttlesWrites() {
-        return state.isSlow(target) && fallsBehind() && membership.admits(target, laggedAt);
+        return state.isSlow(target)
+                && fallsBehind()
+                && !(state.onImpairedServer(target) && state.detector.hasUnstableLink(target))
+                && membership.admits(target, laggedAt);
     }
 
     /**
