@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
@@ -112,20 +113,30 @@ public final class Handovers {
                 mirrors.add(Views.serverOf(tables, mirror));
             }
         }
-        List<ServerRow> eligible =
+        List<ServerRow> able =
                 candidates(tables, observed, from)
                         .filter(row -> KeyHolders.canServe(observed.reports(), volume, row.id()))
-                        .filter(row ->
-                                !LeaseAvoidance.forbids(tables, observed.view(), volume, row.id()))
                         .toList();
-        return new CoordinatorChoice(volume.id(), Optional.empty(), mirrors).best(eligible);
+        return new CoordinatorChoice(volume.id(), Optional.empty(), mirrors)
+                .best(LeaseAvoidance.preferred(tables, observed.view(), volume, able));
     }
 
+    /** A lease holder can hand a volume over only to a server that it reaches. */
     private static Stream<ServerRow> candidates(
             TablesView tables, Observed observed, ServerId from) {
+        List<ServerId> unreached =
+                observed.reports().getOrDefault(from, ServerReport.NONE).unreached().stream()
+                        .filter(other ->
+                                tables.servers()
+                                        .get(other.server())
+                                        .filter(row -> row.nonce() == other.nonce())
+                                        .isPresent())
+                        .map(ServerReport.Unreached::server)
+                        .toList();
         return tables.servers().rows().stream()
                 .filter(ServerRow::inService)
-                .filter(row -> !row.id().equals(from) && !observed.cutOff().contains(row.id()));
+                .filter(row -> !row.id().equals(from) && !observed.cutOff().contains(row.id()))
+                .filter(row -> !unreached.contains(row.id()));
     }
 
     /** Records a request for delivery to the lease holder. */
@@ -161,8 +172,7 @@ public final class Handovers {
                             tables,
                             observed,
                             holder,
-                            volume ->
-                                    LeaseAvoidance.forbids(tables, observed.view(), volume, holder))
+                            LeaseAvoidance.forbidden(tables, observed.view(), holder))
                     .forEach(handovers::add);
         }
         return handovers;

@@ -10,6 +10,9 @@ public final class SlowDeviceLimits {
     /** No device with a lower latency is slow, and no client waits longer for one that is. */
     public static final Duration LATENCY = Duration.ofMillis(50);
 
+    /** A copy with less free space than this does not replace one on a full file system. */
+    public static final long MIN_FREE_BYTES = 64 << 20;
+
     private static final int MIN_COPIES = 2;
 
     private SlowDeviceLimits() {}

@@ -85,7 +85,7 @@ final class ClusterModel {
     private DeviceModel model(DeviceRow row, Optional<DeviceFill> fill, SpaceRule space) {
         ServerRow server = Objects.requireNonNull(servers.get(row.server()));
         return new DeviceModel(
-                row,
+                row.withSlow(leader.avoided().includes(row)),
                 server.zone(),
                 fill.isPresent()
                         && server.inService()

@@ -5,11 +5,13 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
@@ -169,7 +171,7 @@ final class Examination {
         for (LocationRow at : members.trusted().isEmpty() ? members.reachable() : members.kept()) {
             switch (health.space().on(at.device())) {
                 case NO -> {
-                    if (!leavesWhenFull(extent, at)) {
+                    if (!leavesWhenFull(extent, members, at)) {
                         add(VolumeFault.Kind.DEVICE_FULL, List.of(at));
                     }
                 }
@@ -194,10 +196,21 @@ final class Examination {
     }
 
     /** Whether any coordinator would continue without this member, whose device is full. */
-    private boolean leavesWhenFull(ExtentRow extent, LocationRow member) {
+    private boolean leavesWhenFull(ExtentRow extent, ExtentMembers members, LocationRow member) {
         LeaderView leader = health.leader();
+        List<LocationRow> others =
+                members.kept().stream()
+                        .filter(at ->
+                                !leader.avoided()
+                                        .includes(Views.device(health.tables(), at.mirror())))
+                        .filter(at ->
+                                health.space()
+                                        .hasFree(at.device(), SlowDeviceLimits.MIN_FREE_BYTES))
+                        .toList();
         return leader.avoided().fullDevices().contains(member.device())
                 && health.states().availability().canDoWithout(extent, member.mirror())
+                && ExtentMembers.servers(others).size()
+                        >= SlowDeviceLimits.requiredCopies(volume.policy())
                 && leader.reports().values().stream()
                         .allMatch(report -> report.load().probes().isPresent());
     }

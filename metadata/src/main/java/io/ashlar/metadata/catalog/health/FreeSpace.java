@@ -28,6 +28,10 @@ final class FreeSpace {
     }
 
     /** Whether the device accepts writes. */
+    boolean hasFree(DeviceId device, long bytes) {
+        return free.getOrDefault(device, 0L) >= bytes;
+    }
+
     Verdict on(DeviceId device) {
         Long bytes = free.get(device);
         if (bytes == null) {

@@ -175,15 +175,17 @@ public final class ImpairmentDetector {
     private boolean isFaulty(ServerId server, ServerId neighbour, Cause cause) {
         ProbeReport own = report(server);
         int windows = symptoms(server, neighbour, cause) & ~paused(server);
+        // A server of an older release does not report its load.
+        int networkBusy = own.equals(ProbeReport.NONE) ? ~0 : own.networkBusy();
         return switch (cause) {
             case STARVED_PROCESSOR -> false;
             case LARGE_PACKETS_LOST -> windows != 0;
             case FLAPPING_LINK -> ProbeWindows.isPersistent(windows);
             case PACKET_LOSS ->
-                    ProbeWindows.isPersistent(windows & ~ProbeWindows.widen(own.networkBusy()));
+                    ProbeWindows.isPersistent(windows & ~ProbeWindows.widen(networkBusy));
             case SLOW_LINK ->
                     ProbeWindows.isPersistent(
-                            windows & ~ProbeWindows.widen(own.networkBusy() | own.processorBusy()));
+                            windows & ~ProbeWindows.widen(networkBusy | own.processorBusy()));
         };
     }
 

@@ -151,13 +151,20 @@ public final class CoordinatorWork {
         Predicate<ServerRow> able =
                 row ->
                         availability.has(row.id())
-                                && KeyHolders.canServe(leader.reports(), volume, row.id())
-                                && !LeaseAvoidance.forbids(tables, leader, volume, row.id());
-        // Mirrors are placed and moved regardless of which servers have the master key.
+                                && KeyHolders.canServe(leader.reports(), volume, row.id());
         List<ServerRow> candidates =
-                members.stream().anyMatch(able) ? members : tables.servers().rows();
-        return new CoordinatorChoice(volume.id(), Optional.empty(), Set.of())
-                .best(candidates.stream().filter(able).toList());
+                LeaseAvoidance.preferred(
+                        tables, leader, volume, members.stream().filter(able).toList());
+        if (candidates.isEmpty()) {
+            // Mirrors are placed and moved regardless of which servers have the master key.
+            candidates =
+                    LeaseAvoidance.preferred(
+                            tables,
+                            leader,
+                            volume,
+                            tables.servers().rows().stream().filter(able).toList());
+        }
+        return new CoordinatorChoice(volume.id(), Optional.empty(), Set.of()).best(candidates);
     }
 
     /** Whether any server would trim a deleted volume, and the metadata peers can record that. */

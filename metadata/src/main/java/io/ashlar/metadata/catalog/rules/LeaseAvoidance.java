@@ -4,9 +4,12 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Keeps leases off the servers that are impaired or cut off, if a healthy server can coordinate the
@@ -27,24 +30,43 @@ public final class LeaseAvoidance {
      */
     public static boolean forbids(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
+        return forbidden(tables, leader, server).test(volume);
+    }
+
+    /** Like {@link #forbids}, but reads the state of the cluster once for many volumes. */
+    public static Predicate<VolumeRow> forbidden(
+            TablesView tables, LeaderView leader, ServerId server) {
         if (!isAvoided(leader, server)) {
-            return false;
+            return _ -> false;
         }
         MirrorStates states = new MirrorStates(tables, leader);
         int needed = canForward(leader, server) ? 1 : 2;
         int level = leader.reports().getOrDefault(server, ServerReport.NONE).abilities();
-        return volume.extents().stream()
-                .map(id -> tables.extents().require(id))
-                .allMatch(extent ->
-                        Availability.copies(
-                                        tables,
-                                        extent.current().stream()
-                                                .filter(states::isCopy)
-                                                .filter(mirror ->
-                                                        canCoordinate(
-                                                                tables, leader, volume, mirror,
-                                                                level)))
-                                >= needed);
+        return volume ->
+                volume.extents().stream()
+                        .map(id -> tables.extents().require(id))
+                        .allMatch(extent ->
+                                Availability.copies(
+                                                tables,
+                                                extent.current().stream()
+                                                        .filter(states::isCopy)
+                                                        .filter(mirror ->
+                                                                canCoordinate(
+                                                                        tables, leader, volume,
+                                                                        mirror, level)))
+                                        >= needed);
+    }
+
+    /** Returns the healthy ones of these servers, or else those that may coordinate the volume. */
+    public static List<ServerRow> preferred(
+            TablesView tables, LeaderView leader, VolumeRow volume, List<ServerRow> servers) {
+        List<ServerRow> healthy =
+                servers.stream().filter(row -> !isAvoided(leader, row.id())).toList();
+        return healthy.isEmpty()
+                ? servers.stream()
+                        .filter(row -> !forbids(tables, leader, volume, row.id()))
+                        .toList()
+                : healthy;
     }
 
     private static boolean canForward(LeaderView leader, ServerId server) {
