@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
@@ -83,6 +84,16 @@ interface BugInjector {
     /** The devices that a process takes for slow. */
     default Set<DeviceId> slow(Set<DeviceId> marked) {
         return marked;
+    }
+
+    /** What a process takes the leader's advice to be. */
+    default Avoided avoided(Avoided advised) {
+        return advised;
+    }
+
+    /** The servers that a process takes for alive. */
+    default Set<ServerId> alive(Set<ServerId> servers) {
+        return servers;
     }
 
     /** A mirror answers. */

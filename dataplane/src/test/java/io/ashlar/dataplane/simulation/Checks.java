@@ -77,6 +77,7 @@ final class Checks implements Checker {
                         new P6OnlyMembersServe(world),
                         new MinimumIsKept(world),
                         world.slowBackoffs(),
+                        world.impairedServers(),
                         new EnoughCopies(world, sequenced),
                         new MovesKeepRedundancy(world),
                         new ReadableStaysReadable(world),

@@ -4,11 +4,13 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.metadata.model.Avoided;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,6 +143,25 @@ final class CoordinatorBugs {
         public Set<DeviceId> slow(Set<DeviceId> marked) {
             first = first.isEmpty() ? marked : first;
             return first;
+        }
+    }
+
+    /** The first advice to avoid a server is never replaced. */
+    static final class StaysImpaired implements BugInjector {
+        private Avoided first = Avoided.NONE;
+
+        @Override
+        public Avoided avoided(Avoided advised) {
+            first = first.servers().isEmpty() ? advised : first;
+            return first;
+        }
+    }
+
+    /** A coordinator takes every server that it cannot reach for dead. */
+    static final class TrustsOwnLink implements BugInjector {
+        @Override
+        public Set<ServerId> alive(Set<ServerId> servers) {
+            return Set.of();
         }
     }
 

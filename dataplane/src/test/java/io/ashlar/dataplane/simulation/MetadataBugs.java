@@ -7,6 +7,8 @@ import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,6 +190,22 @@ final class MetadataBugs {
         @Override
         VolumeView granted(VolumeView v) {
             return with(v, v.volume().policy().withMinCopies(1));
+        }
+
+        @Override
+        ExtentRow other(ExtentRow row) {
+            return row;
+        }
+    }
+
+    static final class NoMinimumInSync extends OtherRows {
+        @Override
+        VolumeView granted(VolumeView v) {
+            return with(
+                    v,
+                    VolumeSettings.NONE
+                            .with(VolumeSetting.MIN_IN_SYNC, 1)
+                            .applyTo(v.volume().policy()));
         }
 
         @Override

@@ -5,16 +5,21 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.coordinator.Note;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks that slowness alone never takes an in-sync set below the volume's minimum, and that a
  * mirror removed as slow does not rejoin at once under the same coordinator, unless writes wait for
- * it. A mirror that leaves because its device is marked as slow must leave two copies, too.
+ * it. A mirror that leaves because it is avoided must leave two copies, too.
  */
 final class MinimumIsKept implements Checker {
 
     private static final String NAME = "minimum in sync";
-    private static final String SLOW_DEVICE = "its device is much slower than the others";
+    private static final Set<String> AVOIDED =
+            Set.of(
+                    "its device is much slower than the others",
+                    "its server is impaired",
+                    "other files have filled its file system");
     private static final long REST = Nanos.millis(3900);
 
     private record Left(CoordinatorEpoch coordinatorEpoch, ExtentId extent, MirrorId mirror) {}
@@ -38,7 +43,7 @@ final class MinimumIsKept implements Checker {
                     world.eventQueue().now());
         }
         if (note instanceof Note.RemovalProposed removal
-                && removal.why().equals(SLOW_DEVICE)
+                && AVOIDED.contains(removal.why())
                 && world.current(coordinatorEpoch)) {
             checkCopiesWithout(removal);
         }

@@ -81,6 +81,7 @@ final class Nemesis {
         overrideScenario.begin();
         versionDamage.begin();
         slowDisks.begin();
+        world.impairedServers().begin();
         if (!kinds.isEmpty()) {
             eventQueue.after(Nanos.millis(500) + rng.between(0, pace), this::strike);
         }
@@ -424,6 +425,7 @@ final class Nemesis {
         overrideScenario.relent();
         versionDamage.relent();
         slowDisks.relent();
+        world.impairedServers().relent();
         world.metadata().balancing().relent();
         world.trace().add("nemesis", "relents");
         world.network().mendAll();

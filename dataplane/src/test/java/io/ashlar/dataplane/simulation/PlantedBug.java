@@ -45,6 +45,15 @@ enum PlantedBug {
     RECOVERED_DEVICE_AVOIDED(
             "a mirror stays out of sync after its device has recovered",
             CoordinatorBugs.StaysSlow::new),
+    RECOVERED_SERVER_AVOIDED(
+            "a mirror stays out of sync after its server has recovered",
+            CoordinatorBugs.StaysImpaired::new),
+    OWN_LINK_TRUSTED(
+            "an isolated coordinator removes two healthy mirrors",
+            CoordinatorBugs.TrustsOwnLink::new),
+    AVOIDED_BELOW_MINIMUM(
+            "policy: an avoided mirror leaves a set of the minimum size",
+            MetadataBugs.NoMinimumInSync::new),
     MIN_COPIES_IGNORED(
             "policy: a write is acknowledged on too few copies",
             MetadataBugs.NoMinimumOfCopies::new),

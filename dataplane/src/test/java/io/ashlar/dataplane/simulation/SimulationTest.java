@@ -49,6 +49,17 @@ final class SimulationTest {
         }
     }
 
+    @Test
+    void keepsEveryPromiseWhileServersAreImpaired() {
+        for (long seed = ImpairedServers.FIRST_SEED;
+                seed < ImpairedServers.FIRST_SEED + 260;
+                seed++) {
+            if (ImpairedServers.happenIn(seed)) {
+                assertClean(seed);
+            }
+        }
+    }
+
     /** A frozen server reads the flush when the client already has its next connection. */
     @Test
     void aFlushCountsForTheConnectionThatCarriedIt() {

@@ -41,6 +41,7 @@ final class World {
     private final BugInjector injector;
     private final Checks checks;
     private final SlowBackoffs slowBackoffs = new SlowBackoffs(this);
+    private final ImpairedServers impairedServers;
     private final Network network;
     private final MetadataGroup metadata;
     private final Map<ServerId, Server> servers = new LinkedHashMap<>();
@@ -62,6 +63,7 @@ final class World {
 
     World(long seed, BugInjector injector, int traceLines) {
         this.seed = seed;
+        this.impairedServers = new ImpairedServers(this);
         this.trace = new Trace(eventQueue, traceLines);
         this.rng = new SeededRandom(seed);
         this.injector = injector;
@@ -173,6 +175,10 @@ final class World {
 
     BugInjector injector() {
         return injector;
+    }
+
+    ImpairedServers impairedServers() {
+        return impairedServers;
     }
 
     SlowBackoffs slowBackoffs() {
