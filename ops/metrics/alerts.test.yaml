@@ -383,6 +383,8 @@ tests:
   - {series: 'ashlar_cluster_problems{kind="selector-blocked"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="waits-for-space"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="copy-stalled"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="faulty-link"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="receiver-failing"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="key-missing"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="parent-overridden"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="device-drain-stuck"}', values: '1x20 0x5'}
@@ -397,6 +399,8 @@ tests:
     - {labels: '{alertname="AshlarSelectorBlocked"}', value: 1}
     - {labels: '{alertname="AshlarCopyBlocked"}', value: 1}
     - {labels: '{alertname="AshlarCopyStalled"}', value: 1}
+    - {labels: '{alertname="AshlarServerImpaired"}', value: 1}
+    - {labels: '{alertname="AshlarReceiverFailing"}', value: 1}
     - {labels: '{alertname="AshlarKeyMissing"}', value: 1}
     - {labels: '{alertname="AshlarParentOverridden"}', value: 1}
     - {labels: '{alertname="AshlarDrainStuck"}', value: 1}

@@ -27,6 +27,7 @@ import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
@@ -483,6 +484,22 @@ final class CoordinatorFixture implements CoordinatorPort {
                         .collect(Collectors.toSet()));
     }
 
+    /**
+     * The metadata leader hears from the servers of the mirrors in {@code alive}, and has found
+     * those of {@code impaired} to be impaired, and the file systems of {@code full} to be full.
+     */
+    void judged(List<MirrorId> alive, List<MirrorId> impaired, List<MirrorId> full) {
+        liveness.judged(
+                new Avoided(
+                        impaired.stream()
+                                .map(CoordinatorFixture::serverOf)
+                                .collect(Collectors.toSet()),
+                        full.stream()
+                                .map(mirror -> location(mirror).device())
+                                .collect(Collectors.toSet())),
+                alive.stream().map(CoordinatorFixture::serverOf).collect(Collectors.toSet()));
+    }
+
     /** Sets the free space that a mirror reports. */
     void room(MirrorId mirror, long bytes) {
         rooms.put(mirror, bytes);
@@ -681,8 +698,13 @@ final class CoordinatorFixture implements CoordinatorPort {
             }
             default -> {
                 sentTo(mirror).add(message.request());
-                if (writing.contains(mirror)) {
-                    answers.add(() -> written(mirror));
+                if (writing.contains(mirror)
+                        && message.request() instanceof MirrorRequest.Write write) {
+                    answers.add(() ->
+                            reply(
+                                    mirror,
+                                    new MirrorReply.Written(
+                                            write.record().position().seq(), room(mirror))));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -107,7 +108,7 @@ class SlowDiskTest {
     void aLeaderWithASlowDiskTransfersLeadership() throws IOException {
         Peer slow = leader();
         AtomicLong now = new AtomicLong();
-        SlowLeaderTransfer slowLeader = new SlowLeaderTransfer("m1");
+        SlowLeaderTransfer slowLeader = new SlowLeaderTransfer("m1", address(slow));
         slowLeader.restart(0);
         slow.machine.flushed = new CompletableFuture<>();
         CompletableFuture<RaftClientReply> waits = slow.change();
@@ -116,6 +117,7 @@ class SlowDiskTest {
                 slowLeader.poll(
                         slow.server,
                         slow.division(),
+                        _ -> false,
                         now.addAndGet(TimeUnit.MILLISECONDS.toNanos(100)));
             }
             return leading().filter(peer -> !peer.equals(slow)).isPresent();
@@ -124,5 +126,29 @@ class SlowDiskTest {
         assertTrue(leader().change().orTimeout(10, TimeUnit.SECONDS).join().isSuccess());
         assertFalse(slow.machine.flushed.isDone());
         assertTrue(waits.isDone(), "its caller is told to ask the next leader");
+    }
+
+    @Test
+    void aLeaderOnAnImpairedMachineTransfersLeadershipToAHealthyOne() {
+        Peer impaired = leader();
+        Peer healthy =
+                peers.stream().filter(peer -> !peer.equals(impaired)).findFirst().orElseThrow();
+        AtomicLong now = new AtomicLong();
+        SlowLeaderTransfer transfer = new SlowLeaderTransfer("m1", address(impaired));
+        TestGroup.await(() -> {
+            if (impaired.leads()) {
+                transfer.poll(
+                        impaired.server,
+                        impaired.division(),
+                        peer -> !peer.equals(address(healthy)),
+                        now.addAndGet(TimeUnit.MILLISECONDS.toNanos(100)));
+            }
+            return leading().filter(peer -> !peer.equals(impaired)).isPresent();
+        });
+        assertEquals(healthy, leader());
+    }
+
+    private static HostPort address(Peer peer) {
+        return HostPort.parse(peer.division().getPeer().getAddress());
     }
 }

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerRow;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -110,6 +113,82 @@ class ServerRemediesTest extends Remedies {
         site.addServer();
         ashlar("mirror move db --from server-1 --to server-4");
         assertEquals(1, site.view("db").extents().getFirst().retiring().size());
+    }
+
+    @Test
+    @Covers(problems = ProblemKind.FAULTY_LINK)
+    void theMtuOfAServerIsCorrected() {
+        create("db", 3);
+        site.stop("server-2");
+        site.write("db", GIB);
+        site.coordinator.paused = true;
+        site.start("server-2");
+        site.change(
+                "server-2", server -> server.smallMtuWith.addAll(List.of("server-1", "server-3")));
+        assertContains(ashlar("explain db"), "server 'server-2' loses large packets");
+        assertContains(ashlar("explain"), "writes do not wait for the mirrors on server-2");
+        assertFalse(
+                printed().contains("server-1") || printed().contains("resyncing"), this::printed);
+        finding("status", "loses large packets")
+                .perform(
+                        "'(server-\\d)' .* check the MTU",
+                        name -> site.change(name, server -> server.smallMtuWith.clear()))
+                .await()
+                .assertGone();
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(problems = ProblemKind.PATH_MTU)
+    void theMtuBetweenTwoServersIsCorrected() {
+        site.change("server-2", server -> server.smallMtuWith.add("server-1"));
+        finding("explain", "between the servers 'server-1' and 'server-2'")
+                .perform(
+                        "check the MTU",
+                        _ -> site.changeAll(server -> server.smallMtuWith.clear()));
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(problems = ProblemKind.CPU_STARVED)
+    void aStarvedServerGetsProcessorTime() {
+        site.change("server-3", server -> server.starved = true);
+        finding("explain", "its threads wait 50 ms")
+                .perform(
+                        "'(server-\\d)' .* its CPU limit",
+                        name -> site.change(name, server -> server.starved = false));
+        assertHealthy();
+    }
+
+    @Test
+    @Covers(problems = ProblemKind.SLOW_PEER)
+    void theDiskOfASlowPeerIsChecked() {
+        site.slowPeers.add(FakeSite.PEER);
+        finding("explain", "stores log entries much later")
+                .perform("peer (\\S+) .* check its disk", site.slowPeers::remove);
+        assertHealthy();
+    }
+
+    @Test
+    void aVolumeWithTwoOtherCopiesStaysWritableOnAFullFileSystem() throws IOException {
+        create("db", 3);
+        site.change("server-1", server -> server.disk().fileSystemFull = true);
+        assertEquals("yes", json("volume list").at("/volumes/0/condition/writable").asText());
+        assertEquals(new Answer.Outages(0, 0), site.ask(new Query.CountOutages()));
+        site.stop("server-2");
+        assertEquals("no", json("volume list").at("/volumes/0/condition/writable").asText());
+        assertEquals(new Answer.Outages(0, 1), site.ask(new Query.CountOutages()));
+    }
+
+    @Test
+    void aVolumeAndACloneStartWithTwoMirrorsAndGainTheThird() {
+        site.stop("server-3");
+        succeeds("volume create db --size 1GiB", "starts with 2 of its 3 mirrors");
+        succeeds("volume clone db copy", "volume 'copy' starts with 2 of its 3 mirrors");
+        assertContains(ashlar("volume list"), "degraded 2/3");
+        finding("explain", "server-3").perform(RESTART, site::start);
+        assertHealthy();
+        assertEquals(3, site.view("copy").extents().getFirst().inSync().size());
     }
 
     private void keepOutTheMirrorOnServer2() {
