@@ -28,6 +28,10 @@ faults() { # ARGUMENT...
   ops/faults "$@" --out "$OUT"
 }
 
+impaired() { # SCENARIO...
+  ops/testing/run impaired --out "$OUT" "$@"
+}
+
 guests() { # ARGUMENT...
   train_if_outdated
   ops/guest-test "$@" --out "$OUT"

@@ -9,8 +9,6 @@ import nbd
 
 from ..harness.processes import check
 
-VOLUME_BYTES = 64 << 20
-
 
 class Client(threading.Thread):
     """Writes and flushes a block, and reads an earlier one, until its `with` block ends."""
@@ -37,7 +35,7 @@ class Client(threading.Thread):
         content: dict[int, bytes] = {}
         try:
             while not self._ended.wait(self._pause):
-                offset = random.randrange(0, VOLUME_BYTES, self._block_bytes)
+                offset = random.randrange(0, self._handle.get_size(), self._block_bytes)
                 content[offset] = random.randbytes(self._block_bytes)
                 earlier = random.choice(list(content))
                 began = time.monotonic()

@@ -1,6 +1,8 @@
 """The faults of machine 3. Each lasts until the cluster is removed, or `ended` is set."""
 
 import dataclasses
+import errno
+import itertools
 import os
 import signal
 import threading
@@ -66,9 +68,14 @@ def starve(cluster: Cluster, ended: threading.Event) -> None:
 
 
 def fill_file_system(cluster: Cluster, _: threading.Event) -> None:
-    space = os.statvfs(cluster.home(MACHINE))
-    run("fallocate", "-l", space.f_bavail * space.f_frsize - (32 << 20),
-        cluster.home(MACHINE) / "other-file")
+    step = 16 << 20
+    with (cluster.home(MACHINE) / "other-file").open("wb") as file:
+        try:
+            for offset in itertools.count(0, step):
+                os.posix_fallocate(file.fileno(), offset, step)
+        except OSError as error:
+            if error.errno != errno.ENOSPC:
+                raise
 
 
 def _drop(cluster: Cluster, rule: str) -> None:

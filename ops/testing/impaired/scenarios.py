@@ -8,7 +8,7 @@ import threading
 import time
 
 from ..harness.processes import check, poll
-from .client import VOLUME_BYTES, Client
+from .client import Client
 from .cluster import HOSTS, Cluster
 from .faults import MACHINE, Fault
 
@@ -34,6 +34,8 @@ def impair(cluster: Cluster, fault: Fault, leads: bool) -> None:
         for client, before, first, last in zip(clients, healthy, during, after):
             print(f"  {client.volume}: p99 {_p99(before)} ms healthy, {_p99(last)} ms after"
                   f" {SETTLE_SECONDS} s; longest wait {first[-1]:.1f} s", flush=True)
+        if caused.done():
+            caused.result()
         _check_diagnosis(cluster, fault)
         for volume in cluster.show("volume", "list")["volumes"]:
             check(volume["condition"]["usableMirrors"] >= 2, f"too few copies: {volume}")
@@ -59,7 +61,8 @@ def full_load(cluster: Cluster) -> None:
 
 def _attach(cluster: Cluster, volume: str, machine: int, block_bytes: int = 64 << 10,
             pause: float = 0.02) -> Client:
-    cluster.ashlar("volume", "create", volume, "--size", VOLUME_BYTES)
+    """The volume of a paced client is large, so that its data keeps growing."""
+    cluster.ashlar("volume", "create", volume, "--size", "768MiB" if pause else "64MiB")
     return Client(cluster.socket(machine), volume, block_bytes, pause)
 
 
