@@ -66,6 +66,10 @@ class Cluster:
     def kill(self, name: str) -> None:
         self.daemons.pop(name).kill()
 
+    def kill_all(self) -> None:
+        for name in list(self.daemons):
+            self.kill(name)
+
     def await_full_redundancy(self) -> None:
         await_true("all volumes are healthy", lambda: all(
             volume["health"] == "healthy" for volume in self.show("volume", "list")["volumes"]), 1)
@@ -97,7 +101,7 @@ def running(logs: pathlib.Path) -> Iterator[Cluster]:
         run("ip", "address", "add", "10.77.0.100/24", "dev", "switch")
         for machine in HOSTS:
             _add_machine(cluster, machine, stack)
-        stack.callback(lambda: [cluster.kill(name) for name in list(cluster.daemons)])
+        stack.callback(cluster.kill_all)
         cluster.site.create_authority(AGENT_PORT, HOSTS.values())
         cluster.start("m1", "m2", "m3")
         cluster.start("s1", "s2", "s3")

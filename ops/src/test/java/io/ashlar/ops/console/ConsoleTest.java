@@ -11,8 +11,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,8 +51,13 @@ class ConsoleTest {
         console.close();
     }
 
-    /** Returns the raw response, including all headers. */
     private String request(String method, String path, String host) throws IOException {
+        return request(console, method, path, host);
+    }
+
+    /** Returns the raw response, including all headers. */
+    private static String request(Console console, String method, String path, String host)
+            throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), console.address().port())) {
             String text =
@@ -99,6 +107,24 @@ class ConsoleTest {
         String space = get("/v1/space?prefix=a-");
         assertTrue(space.contains("\"prefixes\":[]"), space);
         assertTrue(get("/v1/volumes?limit=x").startsWith("HTTP/1.1 400"));
+    }
+
+    @Test
+    void listsAnNvmeHostWithoutItsNqn() throws IOException {
+        MemoryCluster cluster = MemoryCluster.takingSnapshots();
+        VolumeId volume = cluster.create("db", 3).volume().id();
+        ServerId server = cluster.process(1).server();
+        cluster.report(1, List.of());
+        cluster.reportClients(
+                1, new AttachedClient(volume, server, "nvme", "nqn.2027-01.example:host"));
+        try (Console other =
+                Console.start(new HostPort("127.0.0.1", 0), new ClusterWatch(cluster, List::of))) {
+            for (String path : List.of("/v1/volumes", "/v1/volumes/db")) {
+                String answer = request(other, "GET", path, "localhost");
+                assertTrue(answer.contains("NVMe host"), answer);
+                assertFalse(answer.contains("example:host"), answer);
+            }
+        }
     }
 
     @Test

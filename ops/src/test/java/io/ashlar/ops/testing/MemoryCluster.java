@@ -17,6 +17,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
@@ -185,6 +186,10 @@ public final class MemoryCluster extends FaultyClient {
 
     public void heartbeat(int server, ServerReport report) {
         deliver(new Query.Heartbeat(process(server).server(), server, report));
+    }
+
+    public void reportClients(int server, AttachedClient... clients) {
+        deliver(new Query.ReportClients(process(server).server(), server, List.of(clients)));
     }
 
     /** Sends a heartbeat in which the server's device has 1 TiB used and 49 TiB free. */
