@@ -11,7 +11,6 @@ import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -38,7 +37,6 @@ import java.util.Set;
  * @param elsewhere for each server, how many of the removed snapshots were stored only on other
  *     servers; the server is not notified of those
  * @param slow the slow devices; a change of them counts as a change of the servers table
- * @param avoided what else coordinators avoid; a change of it counts likewise
  */
 public record Agenda(
         Set<ServerId> called,
@@ -47,20 +45,7 @@ public record Agenda(
         long ended,
         long snapshotsEnded,
         Map<ServerId, Long> elsewhere,
-        Set<DeviceId> slow,
-        Avoided avoided) {
-
-    /** Creates an agenda in which only slow devices are avoided. */
-    public Agenda(
-            Set<ServerId> called,
-            List<ServerRow> servers,
-            long serversSince,
-            long ended,
-            long snapshotsEnded,
-            Map<ServerId, Long> elsewhere,
-            Set<DeviceId> slow) {
-        this(called, servers, serversSince, ended, snapshotsEnded, elsewhere, slow, Avoided.NONE);
-    }
+        Set<DeviceId> slow) {
 
     /** Creates an agenda without slow devices. */
     public Agenda(
@@ -100,12 +85,9 @@ public record Agenda(
             TablesView tables, Observed observed, long appliedIndex, Optional<Agenda> before) {
         List<ServerRow> servers = tables.servers().rows();
         Set<DeviceId> slow = DeviceRow.slowIds(tables.devices().rows());
-        Avoided avoided = observed.view().avoided();
         long since =
                 before.map(last ->
-                                last.servers.equals(servers)
-                                                && last.slow.equals(slow)
-                                                && last.avoided.equals(avoided)
+                                last.servers.equals(servers) && last.slow.equals(slow)
                                         ? last.serversSince
                                         : Math.max(appliedIndex, last.serversSince + 1))
                         .orElse(appliedIndex);
@@ -119,8 +101,7 @@ public record Agenda(
                 tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded(),
                 tables.cluster().snapshotsEnded(),
                 before.map(last -> last.countElsewhere(tables, servers)).orElse(Map.of()),
-                slow,
-                avoided);
+                slow);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
-import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
 import java.util.List;
@@ -23,15 +22,13 @@ import java.util.Set;
  * @param underWay the space on each device that is set aside for volumes whose creation has not
  *     been applied yet
  * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first check
- * @param impairments the servers and metadata peers that work much worse than the others
  */
 public record Observed(
         Map<ServerId, ServerReport> reports,
         Set<ServerId> cutOff,
         Map<String, Integer> levels,
         Map<DeviceId, Usage> underWay,
-        long nowMillis,
-        Impairments impairments) {
+        long nowMillis) {
 
     /** The observations of a newly elected leader. */
     public static final Observed NOTHING = new Observed(Map.of(), Set.of(), Map.of());
@@ -42,16 +39,6 @@ public record Observed(
         cutOff = Set.copyOf(cutOff);
         levels = Map.copyOf(levels);
         underWay = Map.copyOf(underWay);
-    }
-
-    /** Creates observations without impairments. */
-    public Observed(
-            Map<ServerId, ServerReport> reports,
-            Set<ServerId> cutOff,
-            Map<String, Integer> levels,
-            Map<DeviceId, Usage> underWay,
-            long nowMillis) {
-        this(reports, cutOff, levels, underWay, nowMillis, Impairments.NONE);
     }
 
     /** Creates observations without the time. */
@@ -72,7 +59,7 @@ public record Observed(
     }
 
     Observed with(Map<DeviceId, Usage> making) {
-        return new Observed(reports, cutOff, levels, making, nowMillis, impairments);
+        return new Observed(reports, cutOff, levels, making, nowMillis);
     }
 
     /**
@@ -85,7 +72,6 @@ public record Observed(
     }
 
     LeaderView view(List<String> peers, long clockMillis) {
-        return new LeaderView(
-                peers, levels, reports, cutOff, underWay, nowMillis, clockMillis, impairments);
+        return new LeaderView(peers, levels, reports, cutOff, underWay, nowMillis, clockMillis);
     }
 }

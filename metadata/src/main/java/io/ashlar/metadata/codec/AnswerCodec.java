@@ -8,13 +8,11 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Notice;
-import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.proto.Requests;
-import io.ashlar.metadata.proto.internal.HealthMessages;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -184,9 +182,6 @@ final class AnswerCodec {
                                 .setServer(e.getKey().name())
                                 .setReport(ReportCodec.encode(e.getValue())));
         answer.problems().forEach(problem -> p.addProblems(ReportCodec.encode(problem)));
-        answer.avoided()
-                .map(avoided -> RecordMapper.encode(avoided, HealthMessages.Avoided.class))
-                .ifPresent(p::setAvoided);
         return p.build();
     }
 
@@ -200,10 +195,7 @@ final class AnswerCodec {
                                 toMap(
                                         r -> new ServerId(r.getServer()),
                                         r -> ReportCodec.decode(r.getReport()))),
-                p.getProblemsList().stream().map(ReportCodec::decode).toList(),
-                p.hasAvoided()
-                        ? Optional.of(RecordMapper.decode(p.getAvoided(), Avoided.class))
-                        : Optional.empty());
+                p.getProblemsList().stream().map(ReportCodec::decode).toList());
     }
 
     private static Requests.Status encode(Answer.Status answer) {

@@ -157,9 +157,13 @@ final class Announcements {
             return false;
         }
         // A server that has returned and the end of its resync then share one message.
-        boolean onlyResyncs =
+        boolean resyncs =
                 current.contains(DEGRADED)
-                        && !expected.contains(DEGRADED)
+                        ? !expected.contains(DEGRADED)
+                        : differsSince.containsKey(DEGRADED)
+                                && age(DEGRADED, now) < SETTLE.toNanos();
+        boolean onlyResyncs =
+                resyncs
                         && differsSince.keySet().stream()
                                 .allMatch(key -> key.equals(DEGRADED) || !current.contains(key));
         return onlyResyncs

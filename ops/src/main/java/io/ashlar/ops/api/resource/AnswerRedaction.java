@@ -85,8 +85,7 @@ final class AnswerRedaction {
                             a.devices(),
                             a.usage(),
                             a.reports(),
-                            a.problems(),
-                            a.avoided());
+                            a.problems());
             case Answer.Drills a ->
                     new Answer.Drills(map(a.drills(), this::drill), map(a.jobs(), this::schedule));
             case Answer.SpaceUsage a ->
