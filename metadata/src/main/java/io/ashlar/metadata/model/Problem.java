@@ -12,9 +12,6 @@ import io.ashlar.common.api.Internal;
  */
 public record Problem(String kind, String subject, String message) {
 
-    /** The most problems that the status lists of a kind that can have thousands. */
-    @Internal public static final int MAX_LISTED = 10;
-
     /** A volume has fewer reachable in-sync mirrors than its policy requires. */
     public static final String DEGRADED = "degraded";
 

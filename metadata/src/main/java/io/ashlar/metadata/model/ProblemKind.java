@@ -318,6 +318,9 @@ public enum ProblemKind {
         REMOTE
     }
 
+    /** The most problems that the status lists of a kind that can have thousands. */
+    public static final int MAX_LISTED = 10;
+
     private final String id;
     private final Severity severity;
     private final Subject subject;

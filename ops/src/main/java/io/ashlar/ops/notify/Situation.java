@@ -99,7 +99,7 @@ record Situation(
                 status.problems().stream()
                         .collect(Collectors.groupingBy(Problem::kind, Collectors.counting()));
         return key ->
-                (listed.getOrDefault(key.kind(), 0L) == Problem.MAX_LISTED
+                (listed.getOrDefault(key.kind(), 0L) == ProblemKind.MAX_LISTED
                                 && !key.subject().isEmpty())
                         || (ProblemKind.withId(key.kind())
                                         .map(ProblemKind::subject)

@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
@@ -44,11 +45,11 @@ public final class ClusterHealth {
 
         void add(VolumeRow volume) {
             count++;
-            if (first.size() < Problem.MAX_LISTED
+            if (first.size() < ProblemKind.MAX_LISTED
                     || volume.name().compareTo(first.getLast().name()) < 0) {
                 first.add(volume);
             }
-            if (first.size() > Problem.MAX_LISTED) {
+            if (first.size() > ProblemKind.MAX_LISTED) {
                 first.pollLast();
             }
         }
@@ -96,7 +97,7 @@ public final class ClusterHealth {
         }
         tables.unsettled().scan((_, volume) -> unsettled.add(volume));
         Set<VolumeId> candidates = candidates();
-        if (candidates.size() > tables.tally().volumes() / SCAN_DIVISOR + Problem.MAX_LISTED
+        if (candidates.size() > tables.tally().volumes() / SCAN_DIVISOR + ProblemKind.MAX_LISTED
                 || keyUse.volumes().keySet().stream()
                         .anyMatch(master -> isOut(health.keys().of(master)))) {
             tables.volumes().scan((_, volume) -> count(volume));
@@ -219,7 +220,7 @@ public final class ClusterHealth {
                                 .flatMap(volume -> volumes.unavailable(volume).stream()),
                         withOverriddenParent()
                                 .flatMap(volume -> volumes.parentOverridden(volume).stream())
-                                .limit(Problem.MAX_LISTED))
+                                .limit(ProblemKind.MAX_LISTED))
                 .flatMap(problems -> problems)
                 .toList();
     }

@@ -156,7 +156,8 @@ public final class HostHealth {
     /** Groups the publications of the first hosts. The input must be sorted by host. */
     private static Stream<List<HostPaths>> byHost(Stream<HostPaths> sorted) {
         Map<String, List<HostPaths>> hosts = new LinkedHashMap<>();
-        sorted.takeWhile(one -> hosts.size() < Problem.MAX_LISTED || hosts.containsKey(one.host()))
+        sorted.takeWhile(one ->
+                        hosts.size() < ProblemKind.MAX_LISTED || hosts.containsKey(one.host()))
                 .forEachOrdered(
                         one -> hosts.computeIfAbsent(one.host(), _ -> new ArrayList<>()).add(one));
         return hosts.values().stream();

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
@@ -49,7 +50,7 @@ public final class LostBlockProblems {
                                         .filter(clone -> clone.live()),
                                 VolumeFault.Kind.PARENT_DAMAGED),
                         describe(health, volumes.stream(), VolumeFault.Kind.SNAPSHOT_DAMAGED))
-                .flatMap(problems -> problems.limit(Problem.MAX_LISTED))
+                .flatMap(problems -> problems.limit(ProblemKind.MAX_LISTED))
                 .toList();
     }
 

@@ -120,7 +120,7 @@ public final class Problems {
                                 .map(volume -> range.problem(VolumeNames.of(tables, volume)))
                                 .stream())
                 .sorted(Comparator.comparing(Problem::subject))
-                .limit(Problem.MAX_LISTED)
+                .limit(ProblemKind.MAX_LISTED)
                 .forEach(problems::add);
         problems.addAll(SpaceWaits.find(tables, leader, availability));
         problems.addAll(StalledCopies.find(tables, leader));

@@ -33,22 +33,22 @@ public final class ReplicationProblems {
         List<Problem> problems = new ArrayList<>();
         groups.stream()
                 .filter(ReplicationRow::isSplit)
-                .limit(Problem.MAX_LISTED)
+                .limit(ProblemKind.MAX_LISTED)
                 .map(ReplicationProblems::split)
                 .forEach(problems::add);
         groups.stream()
                 .filter(row -> !row.isSplit() && row.isLate(nowMillis))
                 .sorted(Comparator.comparingLong(row -> -row.lagMillis(nowMillis)))
-                .limit(Problem.MAX_LISTED)
+                .limit(ProblemKind.MAX_LISTED)
                 .forEach(row -> problems.add(late(tables, row, nowMillis)));
         groups.stream()
                 .filter(row -> row.lacksPrimary() && !row.isSplit())
-                .limit(Problem.MAX_LISTED)
+                .limit(ProblemKind.MAX_LISTED)
                 .forEach(row -> problems.add(withoutPrimary(row)));
         ReplicationHealth data = new ReplicationHealth(health);
         groups.stream()
                 .filter(row -> !row.state().role().offers() && !data.lost(row).isEmpty())
-                .limit(Problem.MAX_LISTED)
+                .limit(ProblemKind.MAX_LISTED)
                 .forEach(row -> problems.add(damaged(row)));
         keptPoints(tables).forEach(problems::add);
         Set<String> missing =
@@ -103,7 +103,7 @@ public final class ReplicationProblems {
     private static Stream<Problem> keptPoints(TablesView tables) {
         Map<String, Problem> points = new LinkedHashMap<>();
         for (HoldRow hold : tables.holds().rows()) {
-            if (points.size() < Problem.MAX_LISTED && KeptPoint.isReasonFor(hold)) {
+            if (points.size() < ProblemKind.MAX_LISTED && KeptPoint.isReasonFor(hold)) {
                 tables.snapshots()
                         .get(hold.snapshot())
                         .map(row -> Views.name(tables, row.volume()) + "@" + row.name())

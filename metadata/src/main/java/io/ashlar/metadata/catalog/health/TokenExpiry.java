@@ -38,7 +38,7 @@ final class TokenExpiry {
                 .sorted(
                         Comparator.comparing((TokenRow token) -> token.expired(nowMillis))
                                 .thenComparingLong(TokenRow::expiresAtMillis))
-                .limit(Problem.MAX_LISTED)
+                .limit(ProblemKind.MAX_LISTED)
                 .map(token -> problem(token, successor(token, tokens), nowMillis))
                 .toList();
     }
