@@ -21,7 +21,7 @@ class AttachedClientsTest extends OnFakeSite {
     @Test
     void twoMachinesThatWriteToOneVolumeAreBothListed() throws IOException {
         create("db", 3);
-        assertEquals("[]", json("volume list").at("/volumes/0/clients").toString());
+        assertEquals("[]", json("-o json volume list").at("/volumes/0/clients").toString());
         attach("server-1", "nbd", "10.0.0.7");
         assertContains(ashlar("volume list"), "10.0.0.7");
         attach("server-2", "nbd", "local");
@@ -29,7 +29,7 @@ class AttachedClientsTest extends OnFakeSite {
         assertContains(
                 ashlar("volume show db"), "attached clients", "10.0.0.7", "server-2 (local)");
         site.stop("server-2");
-        assertEquals(1, json("volume show db").get("clients").size());
+        assertEquals(1, json("-o json volume show db").get("clients").size());
     }
 
     @Test
@@ -39,7 +39,7 @@ class AttachedClientsTest extends OnFakeSite {
         attach("server-3", "nvme", "nqn.2027-01.example:host");
         assertEquals(
                 "[\"server-1\",\"server-3\"]",
-                json("volume show db").at("/clients/0/servers").toString());
+                json("-o json volume show db").at("/clients/0/servers").toString());
     }
 
     @Test
@@ -47,6 +47,6 @@ class AttachedClientsTest extends OnFakeSite {
         create("db", 3);
         site.server("server-1").outdated = true;
         site.start("server-1");
-        assertFalse(json("volume list").at("/volumes/0/clients").isArray());
+        assertFalse(json("-o json volume list").at("/volumes/0/clients").isArray());
     }
 }

@@ -58,6 +58,8 @@ class ClusterRemediesTest extends Remedies {
                     // Only the commands that change the metadata group print this kind.
                     Problem.PEERS,
                     "metadata/raft/StrengthTest#tellsWhatOneMoreLossWouldDo",
+                    ProblemKind.RECEIVER_FAILING.id(),
+                    "ops/cli/NotifyCliTest#aReceiverThatFailsIsRepairedAndTested",
                     ProblemKind.NO_SPARE_CAPACITY.id(),
                     "metadata/catalog/SpareCapacityTest#theAdvisedDeviceEndsTheWarning");
 

@@ -96,7 +96,7 @@ class NotifyCliTest extends Remedies {
     void aReceiverThatRefusesTheTestMessageIsNotAdded() throws IOException {
         status = 403;
         fails("HTTP status 403", add());
-        assertEquals(0, json("notify list").get("receivers").size());
+        assertEquals(0, json("-o json notify list").get("receivers").size());
     }
 
     @Test

@@ -173,20 +173,23 @@ class ServerRemediesTest extends Remedies {
     void aVolumeWithTwoOtherCopiesStaysWritableOnAFullFileSystem() throws IOException {
         create("db", 3);
         site.change("server-1", server -> server.disk().fileSystemFull = true);
-        assertEquals("yes", json("volume list").at("/volumes/0/condition/writable").asText());
+        assertEquals(
+                "yes", json("-o json volume list").at("/volumes/0/condition/writable").asText());
         assertEquals(new Answer.Outages(0, 0), site.ask(new Query.CountOutages()));
         site.stop("server-2");
-        assertEquals("no", json("volume list").at("/volumes/0/condition/writable").asText());
+        assertEquals(
+                "no", json("-o json volume list").at("/volumes/0/condition/writable").asText());
         assertEquals(new Answer.Outages(0, 1), site.ask(new Query.CountOutages()));
     }
 
     @Test
     void aVolumeAndACloneStartWithTwoMirrorsAndGainTheThird() {
         site.stop("server-3");
-        succeeds("volume create db --size 1GiB", "starts with 2 of its 3 mirrors");
-        succeeds("volume clone db copy", "volume 'copy' starts with 2 of its 3 mirrors");
+        assertContains(ashlar("volume create db --size 1GiB"), "starts with 2 of its 3 mirrors");
+        assertContains(
+                ashlar("volume clone db copy"), "volume 'copy' starts with 2 of its 3 mirrors");
         assertContains(ashlar("volume list"), "degraded 2/3");
-        finding("explain", "server-3").perform(RESTART, site::start);
+        finding("explain", "sends no heartbeats").perform(RESTART, site::start);
         assertHealthy();
         assertEquals(3, site.view("copy").extents().getFirst().inSync().size());
     }

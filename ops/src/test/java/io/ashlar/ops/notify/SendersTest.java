@@ -30,6 +30,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -183,6 +184,8 @@ final class SendersTest {
     @Test
     void theSettingsAreSealedIfTheClusterHasAKey(@TempDir Path tls) throws IOException {
         Files.writeString(tls.resolve(SealingKey.FILE), SealingKey.generate());
+        Files.setPosixFilePermissions(
+                tls.resolve(SealingKey.FILE), PosixFilePermissions.fromString("rw-------"));
         ReceiverSettings settings =
                 settings(Kind.SLACK, "https://chat.example.com/secret-path", "token");
         ReceiverRow row = settings.toRow("chat", SealingKey.in(tls));

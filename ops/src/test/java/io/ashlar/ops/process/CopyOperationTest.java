@@ -25,7 +25,7 @@ class CopyOperationTest {
                     "rewrite (abandon|list)",
                     "server (list|remove|undrain|maintenance .*)",
                     "device (adopt|describe|export|grow|inspect|remove|replace|undrain|verify)",
-                    "(remote|hold|job|token|metadata|config|store|host-key|cluster) .*",
+                    "(remote|hold|job|notify|token|metadata|config|store|host-key|cluster) .*",
                     "machine (adopt|list|revoke-token|set|token|tokens)",
                     "init|agent|login|logout|mount|unmount",
                     "bench|attach|detach|status|explain|doctor|resume|events|top|df|balance",

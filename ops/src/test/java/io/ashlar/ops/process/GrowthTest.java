@@ -14,7 +14,7 @@ class GrowthTest {
     /** The commands that do nothing with a volume's extents, data, snapshots or schedules. */
     private static final List<String> UNRELATED =
             List.of(
-                    "(remote|job|token|config|store|host-key|machine) .*",
+                    "(remote|job|notify|token|config|store|host-key|machine) .*",
                     "metadata (add|override|readdress|remove|transfer)",
                     "device (adopt|grow|remove|replace)|server remove",
                     "backup (release|tables)|hold release",
