@@ -3,7 +3,7 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.model.Avoided;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.Set;
@@ -27,7 +27,7 @@ public record MisplacedLease(
         ServerReport report = cluster.reports().getOrDefault(target, ServerReport.NONE);
         return cluster.servers().stream()
                         .anyMatch(row -> row.id().equals(target) && row.inService())
-                && !cluster.avoided().orElse(Avoided.NONE).servers().contains(target)
+                && Impairments.problemOf(target, cluster.problems()).isEmpty()
                 && report.abilities() >= ServerReport.ABILITIES
                 && volume.policy().key().map(report::opens).orElse(true)
                 && report.unreached().stream()

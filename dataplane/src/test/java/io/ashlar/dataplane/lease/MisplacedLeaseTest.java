@@ -13,6 +13,8 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -38,6 +40,7 @@ final class MisplacedLeaseTest {
     private static final ServerReport ABLE =
             ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
     private Optional<WrappedKey> key = Optional.empty();
+    private List<Problem> problems = List.of();
 
     private boolean canMove(ServerRow row, ServerReport report) {
         VolumeRow volume =
@@ -56,7 +59,7 @@ final class MisplacedLeaseTest {
                                 List.of(),
                                 List.of(),
                                 Map.of(TARGET, report),
-                                List.of()));
+                                problems));
     }
 
     private static ServerReport missing(ServerId server) {
@@ -67,6 +70,14 @@ final class MisplacedLeaseTest {
                                         server, 1, Duration.ofSeconds(5), "refused")),
                         List.of())
                 .withAbilities(ServerReport.ABILITIES);
+    }
+
+    @Test
+    void doesNotFollowClientsToAnImpairedServer() {
+        problems = List.of(ProblemKind.FAULTY_LINK.of(MIRROR.name(), "it loses packets"));
+        assertTrue(canMove(ROW, ABLE));
+        problems = List.of(ProblemKind.CPU_STARVED.of(TARGET.name(), "it is starved"));
+        assertFalse(canMove(ROW, ABLE));
     }
 
     @Test

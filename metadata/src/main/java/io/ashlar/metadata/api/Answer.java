@@ -214,26 +214,14 @@ public sealed interface Answer {
      * @param usage the space allocated on each device, in the order of {@code devices}
      * @param reports the last heartbeat report of each live server, if details were requested
      * @param problems the problems of servers and schedules, if details were requested
-     * @param avoided what coordinators should avoid; empty if the leader runs an earlier version
      */
     record Servers(
             List<ServerRow> servers,
             List<DeviceRow> devices,
             List<Usage> usage,
             Map<ServerId, ServerReport> reports,
-            List<Problem> problems,
-            Optional<Avoided> avoided)
+            List<Problem> problems)
             implements Answer {
-
-        /** Creates the answer of a leader that does not say what to avoid. */
-        public Servers(
-                List<ServerRow> servers,
-                List<DeviceRow> devices,
-                List<Usage> usage,
-                Map<ServerId, ServerReport> reports,
-                List<Problem> problems) {
-            this(servers, devices, usage, reports, problems, Optional.empty());
-        }
 
         /** Returns the sorted names of the servers that report a lower feature level. */
         public List<String> below(int abilities) {
@@ -836,6 +824,10 @@ public sealed interface Answer {
             clients = List.copyOf(clients);
         }
     }
+
+    /** What coordinators should do without. */
+    @Internal
+    record Avoidance(Avoided avoided) implements Answer {}
 
     /** The receivers of notifications, by name and without their secrets. */
     @Internal

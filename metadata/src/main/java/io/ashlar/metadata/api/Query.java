@@ -527,6 +527,10 @@ public sealed interface Query {
         }
     }
 
+    /** Asks which servers and devices to avoid. The answer is {@link Answer.Avoidance}. */
+    @Internal
+    record ShowAvoided() implements Query {}
+
     /** Lists the receivers of notifications. The answer is {@link Answer.Receivers}. */
     @Internal
     record ListReceivers() implements Query {}

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -11,6 +12,7 @@ import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -83,11 +85,27 @@ public record Agenda(
     /** Computes the agenda from tables that have applied at least this log index. */
     public static Agenda of(
             TablesView tables, Observed observed, long appliedIndex, Optional<Agenda> before) {
+        return of(tables, observed, appliedIndex, before, observed.view().avoided());
+    }
+
+    /**
+     * Computes the agenda. A change of what coordinators avoid counts as a change of the servers
+     * table.
+     */
+    @Internal
+    public static Agenda of(
+            TablesView tables,
+            Observed observed,
+            long appliedIndex,
+            Optional<Agenda> before,
+            Avoided avoidedBefore) {
         List<ServerRow> servers = tables.servers().rows();
         Set<DeviceId> slow = DeviceRow.slowIds(tables.devices().rows());
         long since =
                 before.map(last ->
-                                last.servers.equals(servers) && last.slow.equals(slow)
+                                last.servers.equals(servers)
+                                                && last.slow.equals(slow)
+                                                && avoidedBefore.equals(observed.view().avoided())
                                         ? last.serversSince
                                         : Math.max(appliedIndex, last.serversSince + 1))
                         .orElse(appliedIndex);

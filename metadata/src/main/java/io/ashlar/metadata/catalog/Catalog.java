@@ -99,12 +99,12 @@ public final class Catalog implements MetadataClient {
                 applied,
                 sessionTerm,
                 new Observed(
-                        reports,
-                        Reachability.cutOff(tables, reports),
-                        Map.of(PEER, Event.LEVEL),
-                        Map.of(),
-                        nowMillis,
-                        reachability.impairments(tables)));
+                                reports,
+                                Reachability.cutOff(tables, reports),
+                                Map.of(PEER, Event.LEVEL),
+                                Map.of(),
+                                nowMillis)
+                        .withImpairments(reachability.impairments(tables)));
     }
 
     /** Returns the current tables, for invariant checks. */

@@ -4,8 +4,10 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,6 +60,24 @@ public record Observed(
         this(reports, cutOff, levels, Map.of());
     }
 
+    /** Returns a copy whose reports carry these impairments. */
+    @Internal
+    public Observed withImpairments(Impairments found) {
+        if (found.equals(impairments())) {
+            return this;
+        }
+        Map<ServerId, ServerReport> judged = new HashMap<>(reports);
+        judged.replaceAll((_, report) -> report.withLoad(report.load().withImpairments(found)));
+        return new Observed(judged, cutOff, levels, underWay, nowMillis);
+    }
+
+    private Impairments impairments() {
+        return reports.values().stream()
+                .findAny()
+                .map(report -> report.load().impairments())
+                .orElse(Impairments.NONE);
+    }
+
     Observed with(Map<DeviceId, Usage> making) {
         return new Observed(reports, cutOff, levels, making, nowMillis);
     }
@@ -72,6 +92,7 @@ public record Observed(
     }
 
     LeaderView view(List<String> peers, long clockMillis) {
-        return new LeaderView(peers, levels, reports, cutOff, underWay, nowMillis, clockMillis);
+        return new LeaderView(
+                peers, levels, reports, cutOff, underWay, nowMillis, clockMillis, impairments());
     }
 }

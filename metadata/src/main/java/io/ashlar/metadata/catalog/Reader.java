@@ -160,6 +160,7 @@ public final class Reader {
             case Query.ShowUsage q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowContents q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowVolumeUsage q -> UsageLists.answer(tables, group.view(), q);
+            case Query.ShowAvoided() -> new Answer.Avoidance(group.view().avoided());
             case Query.ListClients q -> ClientLists.answer(tables, group.view(), q);
             case Query.ReportSizes _, Query.ReportPaths _, Query.ReportClients _ ->
                     new Answer.Done(); // the caller records it
@@ -243,8 +244,7 @@ public final class Reader {
                         .map(device -> tables.usage().get(device.id()).orElse(Usage.NONE))
                         .toList(),
                 details ? group.observed().reports() : Map.of(),
-                details ? problems(tables, group.observed()) : List.of(),
-                Optional.of(group.view().avoided()));
+                details ? problems(tables, group.observed()) : List.of());
     }
 
     /** Returns the problems of servers and schedules. */

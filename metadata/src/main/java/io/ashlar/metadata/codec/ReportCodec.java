@@ -9,6 +9,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.HostKeyStatus;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.NbdSecurity;
@@ -189,7 +190,8 @@ final class ReportCodec {
                 p.hasProbes()
                         ? Optional.of(RecordMapper.decode(p.getProbes(), ProbeReport.class))
                         : Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Impairments.NONE);
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

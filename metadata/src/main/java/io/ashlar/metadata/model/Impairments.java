@@ -4,6 +4,7 @@ import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -47,6 +48,15 @@ public record Impairments(Map<ServerId, Fault> servers, List<Path> paths, Set<St
         servers = Map.copyOf(servers);
         paths = List.copyOf(paths);
         slowPeers = Set.copyOf(slowPeers);
+    }
+
+    /** Returns the problem that describes a server's fault, if it is impaired. */
+    public static Optional<Problem> problemOf(ServerId server, List<Problem> problems) {
+        return problems.stream()
+                .filter(problem ->
+                        problem.is(ProblemKind.FAULTY_LINK) || problem.is(ProblemKind.CPU_STARVED))
+                .filter(problem -> problem.subject().equals(server.name()))
+                .findFirst();
     }
 
     /** Whether the server is impaired. */

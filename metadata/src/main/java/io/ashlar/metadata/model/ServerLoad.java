@@ -35,6 +35,8 @@ import java.util.function.Consumer;
  *     version
  * @param clients its clients. They are never sent: the leader adds them from the server's last
  *     report of clients
+ * @param impairments the impaired parts of the whole cluster. They are never sent: the leader adds
+ *     them from all servers' probes
  */
 @Internal
 public record ServerLoad(
@@ -54,7 +56,8 @@ public record ServerLoad(
         HostKeyStatus hostKeys,
         boolean nvmeOpen,
         Optional<ProbeReport> probes,
-        Optional<List<AttachedClient>> clients) {
+        Optional<List<AttachedClient>> clients,
+        Impairments impairments) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -111,7 +114,8 @@ public record ServerLoad(
                 HostKeyStatus.NONE,
                 false,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Impairments.NONE);
     }
 
     /** Returns a copy with these latencies. */
@@ -199,6 +203,11 @@ public record ServerLoad(
         return copy(load -> load.clients = Optional.of(next));
     }
 
+    /** Returns a copy with these impairments. */
+    public ServerLoad withImpairments(Impairments next) {
+        return copy(load -> load.impairments = next);
+    }
+
     private ServerLoad copy(Consumer<Draft> change) {
         Draft load = new Draft(this);
         change.accept(load);
@@ -219,7 +228,8 @@ public record ServerLoad(
                 load.hostKeys,
                 load.nvmeOpen,
                 load.probes,
-                load.clients);
+                load.clients,
+                load.impairments);
     }
 
     /** The components that a copy can change. */
@@ -241,6 +251,7 @@ public record ServerLoad(
         boolean nvmeOpen;
         Optional<ProbeReport> probes;
         Optional<List<AttachedClient>> clients;
+        Impairments impairments;
 
         Draft(ServerLoad load) {
             devices = load.devices;
@@ -260,6 +271,7 @@ public record ServerLoad(
             nvmeOpen = load.nvmeOpen;
             probes = load.probes;
             clients = load.clients;
+            impairments = load.impairments;
         }
     }
 }

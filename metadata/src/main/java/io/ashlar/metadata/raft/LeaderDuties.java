@@ -549,12 +549,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         reachability.pollPaths(view, now);
         Map<ServerId, ServerReport> reports = copies.addTo(reachability.reports(view));
         return new Observed(
-                reports,
-                Reachability.cutOff(view, reports),
-                known,
-                Map.of(),
-                System.currentTimeMillis(),
-                impairments(view));
+                        reports,
+                        Reachability.cutOff(view, reports),
+                        known,
+                        Map.of(),
+                        System.currentTimeMillis())
+                .withImpairments(impairments(view));
     }
 
     private Impairments impairments(TablesView view) {

@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.health.ImpairmentDetector;
+import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.Impairments.Cause;
@@ -102,18 +103,14 @@ class ImpairmentsTest extends CatalogFixture {
             leader.heard(new Query.Heartbeat(server(n), 1, report));
             heartbeat(n, report);
         }
-        return new Observed(
-                leader.reports(tables),
-                Set.of(),
-                Map.of(),
-                Map.of(),
-                now,
-                leader.impairments(tables));
+        return new Observed(leader.reports(tables), Set.of(), Map.of(), Map.of(), now)
+                .withImpairments(leader.impairments(tables));
     }
 
     private Map<ServerId, Cause> blamed() {
         Map<ServerId, Cause> causes = new HashMap<>();
         observe()
+                .view()
                 .impairments()
                 .servers()
                 .forEach((server, fault) -> causes.put(server, fault.cause()));
@@ -130,10 +127,7 @@ class ImpairmentsTest extends CatalogFixture {
                 problemsOf("faulty-link", "cpu-starved").stream().map(Problem::subject).toList());
         assertEquals(
                 Set.of(server(2)),
-                ((Answer.Servers) catalog.ask(new Query.ListServers()))
-                        .avoided()
-                        .orElseThrow()
-                        .servers());
+                ((Answer.Avoidance) catalog.ask(new Query.ShowAvoided())).avoided().servers());
     }
 
     @ParameterizedTest
@@ -297,6 +291,7 @@ class ImpairmentsTest extends CatalogFixture {
         impair(2, Cause.PACKET_LOSS);
         assertNotEquals(
                 before.notice(server(1)),
-                Agenda.of(tables, observe(), 1, Optional.of(before)).notice(server(1)));
+                Agenda.of(tables, observe(), 1, Optional.of(before), Avoided.NONE)
+                        .notice(server(1)));
     }
 }

@@ -1110,6 +1110,7 @@ public final class Samples {
                                         ServerLoad.NONE.withHostKeys(new HostKeyStatus(3, 1))))),
                 new Ask.Of(new Query.ReadSnapshot(new VolumeId(7), new SnapshotId(9))),
                 new Ask.Of(new Query.ReadOlderNewsPage(7, 100)),
+                new Ask.Of(new Query.ShowAvoided()),
                 new Ask.Of(new Query.ListReceivers()),
                 new Ask.Of(new Query.ReportClients(SERVER, 7, List.of(CLIENT))),
                 new Ask.Of(new Query.ListClients(List.of(VOLUME))),
@@ -1670,21 +1671,8 @@ public final class Samples {
                         new Answer.TablePart(List.of(new TableRow.Receiver(RECEIVER)), true)),
                 new Reply.Answered(new Answer.Clients(List.of(CLIENT), true)),
                 new Reply.Answered(
-                        new Answer.Servers(
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                Map.of(),
-                                List.of(),
-                                Optional.of(new Avoided(Set.of(SERVER), Set.of(DEVICE))))),
-                new Reply.Answered(
-                        new Answer.Servers(
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                Map.of(),
-                                List.of(),
-                                Optional.of(Avoided.NONE))));
+                        new Answer.Avoidance(new Avoided(Set.of(SERVER), Set.of(DEVICE)))),
+                new Reply.Answered(new Answer.Avoidance(Avoided.NONE)));
     }
 
     /** Puts one row into every table. */

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -142,12 +143,7 @@ public record ClusterTables(
 
     /** The leader's description of a server's fault, if it is impaired. */
     Optional<String> impairment(ServerId server) {
-        return problems.stream()
-                .filter(problem ->
-                        problem.is(ProblemKind.FAULTY_LINK) || problem.is(ProblemKind.CPU_STARVED))
-                .filter(problem -> problem.subject().equals(server.name()))
-                .map(Problem::message)
-                .findFirst();
+        return Impairments.problemOf(server, problems).map(Problem::message);
     }
 
     /** Whether coordinators do without the mirrors at this location, where they can. */

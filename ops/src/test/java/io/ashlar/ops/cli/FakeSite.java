@@ -295,12 +295,13 @@ final class FakeSite implements MetadataClient {
                 0,
                 Duration.ofSeconds(2),
                 new Observed(
-                        reports,
-                        Reachability.cutOff(catalog.tables(), reports),
-                        levels,
-                        Map.of(),
-                        now,
-                        heard.impairments(catalog.tables()).withSlowPeers(slowPeers)));
+                                reports,
+                                Reachability.cutOff(catalog.tables(), reports),
+                                levels,
+                                Map.of(),
+                                now)
+                        .withImpairments(
+                                heard.impairments(catalog.tables()).withSlowPeers(slowPeers)));
     }
 
     @Override

@@ -238,7 +238,7 @@ final class NotifierTest {
 
     @Test
     void aProblemDoesNotEndBecauseTheStatusCannotShowIt() {
-        for (int n = 0; n <= Problem.MAX_LISTED; n++) {
+        for (int n = 0; n <= ProblemKind.MAX_LISTED; n++) {
             submit(
                     new Command.CreateVolume(
                             UUID.randomUUID(), "v" + n, 1 << 20, 0, new VolumePolicy(3, 1)));

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.server.control;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -21,6 +23,7 @@ import io.ashlar.metadata.model.VolumeView;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -98,6 +101,18 @@ public final class Maintenance {
         return servers.changed();
     }
 
+    /** Empty if the leader runs an earlier version, and therefore judges no server. */
+    private Optional<Avoided> avoided() {
+        return switch (client.ask(new Query.ShowAvoided())) {
+            case Answer.Avoidance(Avoided avoided) -> Optional.of(avoided);
+            case Answer.Rejected no when no.code() == ErrorCode.WRONG_VERSION -> Optional.empty();
+            case Answer other ->
+                    throw new StorageException(
+                            ErrorCode.UNAVAILABLE,
+                            "the metadata leader does not say what to avoid: " + other);
+        };
+    }
+
     private boolean listServers() {
         if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
             addresses.update(found.servers());
@@ -107,12 +122,12 @@ public final class Maintenance {
                             .filter(row -> row.state() == ServerState.ALIVE)
                             .map(ServerRow::id)
                             .collect(Collectors.toSet());
+            Optional<Avoided> avoided = avoided();
             for (Shard shard : shards) {
                 shard.execute(() -> {
                     shard.avoidForReads(slow);
                     shard.avoid(
-                            found.avoided().orElse(Avoided.NONE),
-                            found.avoided().isPresent() ? alive : Set.of());
+                            avoided.orElse(Avoided.NONE), avoided.isPresent() ? alive : Set.of());
                 });
             }
             return true;

@@ -34,6 +34,9 @@ public final class AgendaUpdater implements AutoCloseable {
     private final ExecutorService worker;
     private volatile Optional<Agenda> agenda = Optional.empty();
 
+    /** What coordinators avoided in the last pass. Only the worker uses it. */
+    private Avoided avoided = Avoided.NONE;
+
     /** The agenda also depends on which mirrors are suspect or avoided. */
     private record Inputs(
             Agenda.Basis basis, Map<ServerId, Optional<DeviceChecks>> checks, Avoided avoided) {
@@ -80,7 +83,8 @@ public final class AgendaUpdater implements AutoCloseable {
     private void pass(LiveTables tables, long appliedIndex, Observed observed) {
         long began = System.nanoTime();
         try {
-            publish(tables.read(view -> Agenda.of(view, observed, appliedIndex, agenda)));
+            publish(tables.read(view -> Agenda.of(view, observed, appliedIndex, agenda, avoided)));
+            avoided = observed.view().avoided();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.debug("cannot compute the servers' pending work; they will poll for it instead", e);
             restart();

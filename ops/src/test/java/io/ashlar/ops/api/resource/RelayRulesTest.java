@@ -42,7 +42,7 @@ class RelayRulesTest {
             ListNeglected ListOverrideCandidates ListProtectedStores ListPublished ListRemotes
             ListReplanned ListRewrites ListSubsystems ListTokens ListUnusedLeases NextDrill
             ReadStore ReportPaths ReportSizes RunnerHeartbeat SelectNeededMirrors ShowSpace
-            ListHostKeys ListReceivers ReportClients
+            ListHostKeys ListReceivers ReportClients ShowAvoided
             """;
 
     private final Call call = TestCalls.anonymous(new FaultyClient());
