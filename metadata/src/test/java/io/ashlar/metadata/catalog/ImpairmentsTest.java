@@ -47,6 +47,7 @@ class ImpairmentsTest extends CatalogFixture {
     private final Set<Integer> busy = new HashSet<>();
     private int windows = ALWAYS;
     private int servers = 3;
+    private int abilities = ServerReport.ABILITIES;
 
     ImpairmentsTest() {
         now = 1;
@@ -98,7 +99,7 @@ class ImpairmentsTest extends CatalogFixture {
         for (int n = 1; n <= servers; n++) {
             ServerReport report =
                     ServerReport.NONE
-                            .withAbilities(ServerReport.ABILITIES)
+                            .withAbilities(abilities)
                             .withLoad(ServerLoad.NONE.withProbes(probes(n)));
             leader.heard(new Query.Heartbeat(server(n), 1, report));
             heartbeat(n, report);
@@ -212,6 +213,15 @@ class ImpairmentsTest extends CatalogFixture {
 
     private static Command acquire(VolumeId volume, int n) {
         return new Command.AcquireLease(volume, new Holder(server(n), 1), false);
+    }
+
+    @Test
+    void aServerThatCannotForwardAfterARefusalGetsTheLease() {
+        VolumeId volume = addVolume("db", 1 << 20, 3).volume().id();
+        abilities = 0;
+        impair(2, Cause.FLAPPING_LINK);
+        assertEquals(Set.of(server(2)), blamed().keySet());
+        accepted(acquire(volume, 2));
     }
 
     @Test

@@ -27,11 +27,11 @@ final class FreeSpace {
                                 (_, bytes) -> bytes - reservation.remainingBytes()));
     }
 
-    /** Whether the device accepts writes. */
     boolean hasFree(DeviceId device, long bytes) {
         return free.getOrDefault(device, 0L) >= bytes;
     }
 
+    /** Whether the device accepts writes. */
     Verdict on(DeviceId device) {
         Long bytes = free.get(device);
         if (bytes == null) {

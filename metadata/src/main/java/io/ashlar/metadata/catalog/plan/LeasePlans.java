@@ -59,10 +59,15 @@ final class LeasePlans {
         return new Proposed(new Event.LeaseGranted(c.volume(), lease.epoch(), c.holder(), basis));
     }
 
-    /** The code is {@code LOCKED}, on which the server forwards its clients' I/O to another. */
+    /**
+     * The code is {@code LOCKED}, on which the server forwards its clients' I/O to another. A
+     * server without encryption does not know that code, so it gets the lease and hands it over
+     * later.
+     */
     private static void checkHealth(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
-        if (LeaseAvoidance.forbids(tables, leader, volume, server)) {
+        if (Feature.ENCRYPTION.supportedBy(leader.reports().getOrDefault(server, ServerReport.NONE))
+                && LeaseAvoidance.forbids(tables, leader, volume, server)) {
             throw new Refusal(
                     ErrorCode.LOCKED,
                     "server '%s' is impaired or cut off, so another server must coordinate volume '%s': see 'ashlar explain'"
