@@ -21,6 +21,7 @@ import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.raft.client.CallDeadline;
 import io.ashlar.metadata.raft.client.FailoverClientRpc;
 import io.ashlar.metadata.raft.client.HeartbeatSender;
+import io.ashlar.metadata.raft.client.LeaderQueries;
 import io.ashlar.metadata.raft.client.RatisClients;
 import io.ashlar.metadata.raft.client.RequestBatcher;
 import io.ashlar.metadata.raft.client.RequestGate;
@@ -212,10 +213,7 @@ public final class RaftMetadataClient implements MetadataClient {
 
     private Answer call(Query query) {
         limit.begin();
-        if (query instanceof Query.ShowFeatureLevel) {
-            var _ = read(new Ask.Locate()); // a follower would answer with its own level
-        }
-        return switch (read(new Ask.Of(query))) {
+        return switch (LeaderQueries.ask(query, this::read)) {
             case Reply.Answered(Answer answer) -> answer;
             case Reply.Stale(), Reply.Elsewhere(), Reply.Unchanged() ->
                     throw new StorageException(
