@@ -148,8 +148,19 @@ class TlsIT {
                                 "create",
                                 "v",
                                 "--size=1MiB",
-                                "--mirrors=4");
+                                "--mirrors=4",
+                                "--min-in-sync=4");
                 assertTrue(refusal.contains("odd"), refusal);
+                String degraded =
+                        cluster.ashlar(
+                                "--tls",
+                                tls,
+                                "volume",
+                                "create",
+                                "v",
+                                "--size=1MiB",
+                                "--mirrors=4");
+                assertTrue(degraded.contains("server-3") && !degraded.contains("odd"), degraded);
             }
         }
     }
