@@ -46,6 +46,10 @@ class ImpairmentsTest extends CatalogFixture {
     private final Map<Integer, Integer> delayMicros = new HashMap<>();
     private final Set<Integer> busy = new HashSet<>();
     private int windows = ALWAYS;
+
+    /** The number of windows by which one direction of a slow link lags behind the other. */
+    private int offset;
+
     private int servers = 3;
     private int abilities = ServerReport.ABILITIES;
 
@@ -79,7 +83,7 @@ class ImpairmentsTest extends CatalogFixture {
                                         : 0,
                                 cause == Cause.LARGE_PACKETS_LOST ? windows : 0,
                                 cause == Cause.PACKET_LOSS ? windows : 0,
-                                cause == Cause.SLOW_LINK ? windows : 0,
+                                cause == Cause.SLOW_LINK ? windows << (n < other ? offset : 0) : 0,
                                 cause == Cause.SLOW_LINK ? 21_000 : 500));
             }
         }
@@ -161,6 +165,14 @@ class ImpairmentsTest extends CatalogFixture {
         windows = 0b1111 << 12;
         assertEquals(Map.of(server(2), cause), blamed());
         windows = ProbeWindows.advance(windows);
+        assertEquals(Map.of(), blamed());
+    }
+
+    @Test
+    void twoSlowMomentsDoNotCountOnceForEachDirection() {
+        impair(2, Cause.SLOW_LINK);
+        windows = 0b1010;
+        offset = 1;
         assertEquals(Map.of(), blamed());
     }
 

@@ -18,8 +18,8 @@ final class LinkHistory {
     /** A little less than the shortest retransmission timeout of Linux. */
     private static final long LATE_NANOS = Duration.ofMillis(150).toNanos();
 
-    /** The transfer time of a large probe at about 250 Mbit/s. */
-    private static final long SLOW_NANOS = Duration.ofMillis(8).toNanos();
+    /** The transfer time of a large probe at about 175 Mbit/s. */
+    private static final long SLOW_NANOS = Duration.ofMillis(12).toNanos();
 
     /** The round trips that TCP's slow start needs for a large probe on a fast link. */
     private static final int ROUND_TRIPS_PER_LARGE_PROBE = 6;

@@ -48,6 +48,7 @@ final class LinkHistoryTest {
     @Test
     void aLowBandwidthIsSlowButALongDistanceIsNot() {
         window(10, 55);
+        window(0, 10); // a fast link of a machine that has other work
         assertEquals(0, report().slow());
         for (int i = 0; i < ProbeWindows.PERSISTENT; i++) {
             window(0, 21);

@@ -208,16 +208,19 @@ public final class ImpairmentDetector {
         return switch (cause) {
             case STARVED_PROCESSOR -> 0;
             case LARGE_PACKETS_LOST -> either(one, other, ProbeReport.Link::stalled);
-            case FLAPPING_LINK -> breaks(one, other);
+            case FLAPPING_LINK -> worse(one, other, ProbeReport.Link::broken);
             case PACKET_LOSS -> either(one, other, ProbeReport.Link::lossy);
-            case SLOW_LINK -> either(one, other, ProbeReport.Link::slow);
+            case SLOW_LINK -> worse(one, other, ProbeReport.Link::slow);
         };
     }
 
-    /** Both directions record the same break, perhaps in different windows, so only one counts. */
-    private int breaks(ServerId one, ServerId other) {
+    /**
+     * Returns the history of one direction. Both record the same break or the same burst of other
+     * work, perhaps in different windows, so their union would count it twice.
+     */
+    private int worse(ServerId one, ServerId other, ToIntFunction<ProbeReport.Link> history) {
         return probes(one, other).stream()
-                .map(ProbeReport.Link::broken)
+                .map(history::applyAsInt)
                 .max(Comparator.comparingInt(Integer::bitCount))
                 .orElse(0);
     }
