@@ -103,7 +103,7 @@ public final class DeviceMonitor {
         if (!full && free < SpaceLimits.FULL_BYTES) {
             full = true;
             LOG.error(
-                    "device {} is full: writes to volumes with a mirror on it fail with ENOSPC; trim or delete volumes, or add a device",
+                    "device {} is full: writes to volumes that need their mirror on it fail with ENOSPC; trim or delete volumes, or add a device",
                     directory);
         } else if (full
                 && free >= SpaceLimits.FULL_BYTES + store.capacityBytes() / FREE_AGAIN_DIVISOR) {
