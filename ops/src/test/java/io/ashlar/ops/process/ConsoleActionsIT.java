@@ -79,6 +79,9 @@ class ConsoleActionsIT {
 
             cluster.killPeers();
             browser.awaitText("#stale", "shows old data");
+            String filter = "getComputedStyle(document.querySelector('%s')).filter";
+            assertEquals("grayscale(1)", browser.value(filter.formatted("#below")).asText());
+            assertEquals("none", browser.value(filter.formatted("main")).asText());
         }
     }
 
