@@ -3,6 +3,7 @@ package io.ashlar.ops.explain;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.Verdict;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Writes the finding for each cause that affects a volume. */
 final class CauseFindings {
@@ -310,19 +312,35 @@ final class CauseFindings {
         return "The volume waits: a stale mirror is never promoted automatically.";
     }
 
+    /** The loss of one in-sync mirror is no reason to give up while another may return. */
     private String lastResort() {
-        return "If it is permanently lost, " + giveUp();
+        List<ServerId> servers =
+                blockedExtents()
+                        .limit(1)
+                        .flatMap(extent -> extent.current().stream())
+                        .map(mirror -> causes.location(mirror).server())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return (servers.size() > 1
+                        ? "If the mirrors on " + Count.list(servers) + " are all"
+                        : "If it is")
+                + " permanently lost, "
+                + giveUp();
+    }
+
+    private Stream<ExtentRow> blockedExtents() {
+        return view.extents().stream()
+                .filter(extent ->
+                        extent.current().stream()
+                                .noneMatch(mirror -> cluster.reachable(causes.location(mirror))));
     }
 
     /** Says how to continue without the in-sync mirrors of the first extent that has lost them. */
     private String giveUp() {
         String name = VolumeReference.of(view);
         List<MirrorId> stale =
-                view.extents().stream()
-                        .filter(extent ->
-                                extent.current().stream()
-                                        .noneMatch(mirror ->
-                                                cluster.reachable(causes.location(mirror))))
+                blockedExtents()
                         .flatMap(extent ->
                                 extent.mirrors().stream()
                                         .filter(mirror -> !extent.current().contains(mirror)))

@@ -106,6 +106,15 @@ class VolumeRemediesTest extends Remedies {
     }
 
     @Test
+    void aVolumeIsGivenUpOnlyIfAllItsMirrorsAreLost() {
+        create("db", 2);
+        site.stop("server-1", "server-2", "server-3");
+        String explained = finding("explain", "is blocked").text;
+        assertContains(explained, "are all permanently lost");
+        assertFalse(explained.contains("If it is permanently lost"), explained);
+    }
+
+    @Test
     void serversThatFailedTogetherAreRestarted() {
         create("db", 3);
         site.stop("server-1", "server-2", "server-3");
