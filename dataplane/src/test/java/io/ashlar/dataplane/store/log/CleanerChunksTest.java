@@ -129,6 +129,15 @@ class CleanerChunksTest implements IoTaskRunner {
     }
 
     @Test
+    void readsEachByteOfAChunkOnce() throws IOException {
+        long before = disk.bytesRead();
+        begin(SEGMENT).step(Long.MAX_VALUE);
+        assertAllMoved();
+        long read = disk.bytesRead() - before;
+        assertTrue(read > BLOCKS.size() * Blocks.SIZE && read <= SEGMENT, read + " bytes");
+    }
+
+    @Test
     void readsABlockAgainBeforeMarkingItLost() throws IOException {
         Cleaner cleaner = begin(SMALL_CHUNK);
         disk.flip("log", at(6) * 8);

@@ -43,6 +43,7 @@ final class ForgetfulDisk implements DeviceFiles {
     private final Map<String, SharedBytes> files;
     private final List<Op> ops = new ArrayList<>();
     private final List<Bit> rotten = new ArrayList<>();
+    private long bytesRead;
 
     private record Bit(String name, long at) {}
 
@@ -171,6 +172,10 @@ final class ForgetfulDisk implements DeviceFiles {
         rotten.add(new Bit(name, bit));
     }
 
+    long bytesRead() {
+        return bytesRead;
+    }
+
     byte[] content(String name) {
         return files.getOrDefault(name, new SharedBytes()).toArray();
     }
@@ -245,7 +250,9 @@ final class ForgetfulDisk implements DeviceFiles {
 
         @Override
         public int read(ByteBuffer target, long at) {
-            return files.getOrDefault(name, new SharedBytes()).read(target, at);
+            int read = files.getOrDefault(name, new SharedBytes()).read(target, at);
+            bytesRead += read;
+            return read;
         }
 
         @Override

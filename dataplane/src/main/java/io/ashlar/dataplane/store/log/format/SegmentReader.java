@@ -16,12 +16,20 @@ public final class SegmentReader {
     private final ByteSource log;
     private final long end;
     private final long salt;
-    private final ByteBuffer window =
-            ByteBuffer.allocate(WINDOW).order(ByteOrder.LITTLE_ENDIAN).limit(0);
+    private final ByteBuffer window;
     private long windowAt;
 
     /** Creates a reader for the segment that ends at offset {@code end} and has this salt. */
     public SegmentReader(ByteSource log, long end, long salt) {
+        this(log, end, salt, WINDOW);
+    }
+
+    /**
+     * Creates a reader with a buffer of this size, which must hold a header, and a block for {@link
+     * #payloadIsIntact}.
+     */
+    public SegmentReader(ByteSource log, long end, long salt, int windowBytes) {
+        this.window = ByteBuffer.allocate(windowBytes).order(ByteOrder.LITTLE_ENDIAN).limit(0);
         this.log = log;
         this.end = end;
         this.salt = salt;
@@ -75,7 +83,7 @@ public final class SegmentReader {
     private int copy(long at, byte[] target) throws IOException {
         int done = 0;
         while (done < target.length) {
-            ByteBuffer some = bytes(at + done, Math.min(WINDOW, target.length - done));
+            ByteBuffer some = bytes(at + done, Math.min(window.capacity(), target.length - done));
             if (!some.hasRemaining()) {
                 break;
             }
@@ -103,7 +111,7 @@ public final class SegmentReader {
     private void fill(long at, int length) throws IOException {
         windowAt = at;
         try {
-            log.read(window.clear().limit(Math.clamp(end - at, 0, WINDOW)), at);
+            log.read(window.clear().limit(Math.clamp(end - at, 0, window.capacity())), at);
         } catch (IOException e) {
             log.read(window.clear().limit(length), at);
         }

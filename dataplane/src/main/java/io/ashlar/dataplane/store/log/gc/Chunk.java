@@ -29,6 +29,9 @@ final class Chunk {
     /** Bounds the heap that a chunk of very short records takes. */
     private static final int MAX_RECORDS = 1024;
 
+    /** Holds a record's header and a usual body. Payloads are not copied for parsing. */
+    private static final int PARSED_BYTES = 512;
+
     /** The log offset of a chunk's first record, and the end and the salt of its segment. */
     record Start(long at, long segmentEnd, long salt) {}
 
@@ -52,11 +55,9 @@ final class Chunk {
         }
     }
 
-    private final Start start;
     private final ArrayDeque<Entry> records = new ArrayDeque<>();
     private final List<Block> blocks = new ArrayList<>();
-    private final byte[] buffer;
-    private final int validBytes;
+    private final ChunkBuffer buffer;
     private final Optional<Start> next;
     private int takenBlocks;
 
@@ -64,23 +65,22 @@ final class Chunk {
      * Reads as many records as fit into the buffer, and at least one. A damaged record counts as
      * the end of the segment.
      */
-    Chunk(ByteSource log, Start start, byte[] buffer) throws IOException {
-        this.start = start;
-        this.buffer = buffer;
-        SegmentReader reader = new SegmentReader(log, start.segmentEnd(), start.salt());
+    Chunk(ByteSource log, Start start, byte[] bytes) throws IOException {
+        this.buffer = new ChunkBuffer(log, start, bytes);
+        SegmentReader reader =
+                new SegmentReader(buffer, start.segmentEnd(), start.salt(), PARSED_BYTES);
         long at = start.at();
         Optional<RecordFrame> frame = reader.record(at);
         while (frame.isPresent()
                 && records.size() < MAX_RECORDS
                 && (records.isEmpty()
-                        || at + frame.get().recordBytes() <= start.at() + buffer.length)) {
+                        || at + frame.get().recordBytes() <= start.at() + bytes.length)) {
             add(frame.get(), at);
             at += frame.get().recordBytes();
             frame = reader.record(at);
         }
         blocks.sort(VOLUME_ORDER);
-        int length = (int) Math.min(buffer.length, at - start.at());
-        this.validBytes = log.read(ByteBuffer.wrap(buffer, 0, length), start.at());
+        buffer.fillTo(at);
         this.next =
                 frame.isEmpty()
                         ? Optional.empty()
@@ -108,7 +108,7 @@ final class Chunk {
     }
 
     byte[] buffer() {
-        return buffer;
+        return buffer.array();
     }
 
     /** Returns all blocks, in volume order. */
@@ -143,11 +143,6 @@ final class Chunk {
      * record that is longer than the buffer.
      */
     boolean copy(Block block, byte[] target) {
-        long offset = block.at() - start.at();
-        if (offset + block.length() > validBytes) {
-            return false;
-        }
-        System.arraycopy(buffer, (int) offset, target, 0, block.length());
-        return true;
+        return buffer.copy(ByteBuffer.wrap(target, 0, block.length()), block.at());
     }
 }
