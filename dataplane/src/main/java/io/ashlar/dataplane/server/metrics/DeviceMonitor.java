@@ -161,6 +161,7 @@ public final class DeviceMonitor {
                 use.logBytes(),
                 use.cleanedBytes(),
                 store.directBytes(),
+                store.mapMisses(),
                 use.syncs(),
                 store.failure().isPresent(),
                 slow,

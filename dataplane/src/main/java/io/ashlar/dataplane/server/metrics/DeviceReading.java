@@ -11,6 +11,7 @@ record DeviceReading(
         @Meaning("Bytes written to the device's log.") long logWrittenBytes,
         @Meaning("Bytes of the log that garbage collection rewrote.") long cleanedBytes,
         @Meaning("Bytes of the log that were written with direct I/O.") long logDirectBytes,
+        @Meaning("Block map pages that were needed, but not in the map cache.") long mapCacheMisses,
         @Meaning("How long each sync of the log took.") Latency.Counted sync,
         @Meaning("Whether the device has failed. Its mirrors are then rebuilt elsewhere.")
                 boolean failed,

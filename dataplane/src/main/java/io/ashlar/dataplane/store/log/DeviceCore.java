@@ -264,6 +264,11 @@ final class DeviceCore {
         return tail.directBytes();
     }
 
+    /** See {@link LogStore#mapMisses}. */
+    long mapMisses() {
+        return device.cache.misses();
+    }
+
     /** Returns the bytes written to the log since the device was opened. Thread-safe. */
     long logBytes() {
         return logBytes.get();

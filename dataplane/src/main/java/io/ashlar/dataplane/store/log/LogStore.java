@@ -252,6 +252,12 @@ public final class LogStore implements DeviceStore {
         return thread.core().directBytes();
     }
 
+    /** Returns the block map pages that were read from the log on demand. Thread-safe. */
+    @Internal
+    public long mapMisses() {
+        return thread.core().mapMisses();
+    }
+
     /** Returns the error message if the device has failed. All requests then fail with it. */
     public Optional<String> failure() {
         return thread.core().failure().map(StoreAnswer.Failed::message);

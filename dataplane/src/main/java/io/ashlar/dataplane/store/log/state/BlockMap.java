@@ -155,7 +155,7 @@ public final class BlockMap {
     public MapPage page(int number) {
         MapPage page = pages.get(number);
         if (page != null) {
-            return page;
+            return page.touch();
         }
         StoredPage stored = index.get(number);
         return stored == null ? implied(number) : keep(load(number, stored));
@@ -276,7 +276,7 @@ public final class BlockMap {
         }
         MapPage page = pages.get(number);
         if (page != null) {
-            return Optional.of(page);
+            return Optional.of(page.touch());
         }
         return index.isAbsent(number) ? Optional.of(implied(number)) : Optional.empty();
     }
@@ -333,7 +333,8 @@ public final class BlockMap {
         MapPage loaded = pages.get(number);
         StoredPage stored = loaded == null ? index.get(number) : null;
         if (stored == null) {
-            return Optional.of(page(number)).filter(page -> page != empty);
+            return Optional.of(loaded != null ? loaded : implied(number))
+                    .filter(page -> page != empty);
         }
         MapPage page = cache.createUncached(this, number);
         if (!readable(stored, page)) {
@@ -384,6 +385,7 @@ public final class BlockMap {
      */
     private MapPage load(int number, StoredPage stored) {
         cache.fetched();
+        cache.missed();
         MapPage page = cache.create(this, number);
         try {
             if (stored.read(log, page)) {

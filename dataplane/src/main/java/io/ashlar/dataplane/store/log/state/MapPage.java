@@ -68,6 +68,9 @@ public final class MapPage {
     private final long runFirst;
     private final long runSecond;
 
+    /** The reference bit of the cache. Any thread sets it; a lost update costs one miss. */
+    private boolean referenced;
+
     private boolean dirty;
     private boolean pending;
     private boolean whole;
@@ -96,6 +99,21 @@ public final class MapPage {
 
     public int number() {
         return number;
+    }
+
+    /** Marks the page as recently used, and returns it. */
+    MapPage touch() {
+        if (!referenced) { // readers on other cores share this cache line
+            referenced = true;
+        }
+        return this;
+    }
+
+    /** Returns whether the page was used since the previous call. */
+    boolean takeReference() {
+        boolean was = referenced;
+        referenced = false;
+        return was;
     }
 
     MemorySegment words() {

@@ -4,15 +4,18 @@ import io.ashlar.common.block.Blocks;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Caches a device's block map pages in off-heap memory. When it holds more pages than its limit, it
- * evicts clean pages in the order in which they were loaded. Dirty pages cannot be evicted until a
+ * evicts clean pages with the CLOCK algorithm: in the order in which they were loaded, except that
+ * a page which was used meanwhile gets a second chance. Dirty pages cannot be evicted until a
  * checkpoint has stored them. A checkpoint is therefore due when the dirty pages exceed half the
  * limit, and writes wait when the dirty pages exceed the whole limit. Runs on the device thread.
  */
@@ -20,6 +23,9 @@ public final class MapPageCache implements AutoCloseable {
 
     /** The maximum number of pages examined per eviction. */
     private static final int SCANS_PER_EVICTION = 4;
+
+    /** Bounds the time of an eviction while nearly all pages are in use. */
+    private static final int MAX_SECOND_CHANCES = 64;
 
     private static final int MAX_OFFERED = 64;
 
@@ -35,6 +41,7 @@ public final class MapPageCache implements AutoCloseable {
     private final BlockingQueue<FetchedPage> offered = new ArrayBlockingQueue<>(MAX_OFFERED);
     private final ArrayDeque<MapPage> loaded = new ArrayDeque<>();
     private final SequencedSet<MapIndex.Part> parts = new LinkedHashSet<>();
+    private final LongAdder misses = new LongAdder();
     private final int limit;
     private final PageSlab slab = new PageSlab(MapPage.MEMORY);
 
@@ -50,6 +57,7 @@ public final class MapPageCache implements AutoCloseable {
     private int indexDirty;
     private int removed;
     private int partsSinceTrim;
+    private int pagesSinceTrim;
     private long fetches;
 
     MapPageCache(int limit) {
@@ -65,6 +73,7 @@ public final class MapPageCache implements AutoCloseable {
     MapPage create(BlockMap map, int number) {
         MapPage page = createUncached(map, number);
         loaded.add(page);
+        pagesSinceTrim++;
         return page;
     }
 
@@ -123,8 +132,19 @@ public final class MapPageCache implements AutoCloseable {
         return fetches;
     }
 
+    /** Counts a page that had to be read from the log. Thread-safe. */
+    void missed() {
+        misses.increment();
+    }
+
+    /** Returns the number of such pages so far. Thread-safe. */
+    public long misses() {
+        return misses.sum();
+    }
+
     /** Keeps a page for {@link #installOffered}, unless too many wait. Thread-safe. */
     public void offer(FetchedPage page) {
+        missed();
         boolean _ = offered.offer(page);
     }
 
@@ -185,6 +205,7 @@ public final class MapPageCache implements AutoCloseable {
      * the file.
      */
     public void trim() {
+        forgetFirstUses();
         if (removed > loaded.size() / PURGE_RATIO) {
             removed = 0;
             loaded.removeIf(MapPageCache::isRemoved);
@@ -193,12 +214,28 @@ public final class MapPageCache implements AutoCloseable {
         for (int n = SCANS_PER_EVICTION * (loaded.size() - limit);
                 n > 0 && loaded.size() > limit;
                 n--) {
+            skipReferenced();
             MapPage oldest = loaded.remove();
             if (!oldest.map().evict(oldest)) {
                 loaded.add(oldest);
             }
         }
         trimIndex();
+    }
+
+    /** The request that has loaded a page does not earn it a second chance. */
+    private void forgetFirstUses() {
+        for (Iterator<MapPage> newest = loaded.descendingIterator();
+                pagesSinceTrim > 0;
+                pagesSinceTrim--) {
+            boolean _ = newest.next().takeReference();
+        }
+    }
+
+    private void skipReferenced() {
+        for (int n = 0; n < MAX_SECOND_CHANCES && loaded.element().takeReference(); n++) {
+            loaded.add(loaded.remove());
+        }
     }
 
     /**
