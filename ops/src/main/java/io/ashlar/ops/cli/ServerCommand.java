@@ -203,7 +203,7 @@ final class ServerCommand implements Runnable {
             names = "--map-memory",
             paramLabel = "SIZE",
             description =
-                    "The maximum off-heap memory per device for caching its block map. "
+                    "The off-heap memory that each device adds to the server's cache of block maps. "
                             + "The map needs 4KiB for each 1MiB of data; what does not fit is read from disk on demand"
                             + " (default: 1GiB, or more on a large machine).")
     private Optional<ByteSize> mapMemory = Optional.empty();

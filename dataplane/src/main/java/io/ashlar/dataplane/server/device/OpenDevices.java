@@ -8,6 +8,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.log.DeviceFormat;
+import io.ashlar.dataplane.store.log.DeviceOpener;
 import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Command.OfferedDevice;
@@ -47,7 +48,7 @@ public final class OpenDevices implements AutoCloseable {
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterId cluster;
-    private final LogOptions options;
+    private final DeviceOpener opener;
     private final KnownDevices known;
     private final List<LogStore> stores = new CopyOnWriteArrayList<>();
     private final List<OfferedDevice> offered = new CopyOnWriteArrayList<>();
@@ -81,7 +82,7 @@ public final class OpenDevices implements AutoCloseable {
             KnownDevices known,
             Duration openTimeout) {
         this.cluster = cluster;
-        this.options = options;
+        this.opener = new DeviceOpener(cluster, options);
         this.known = known;
         List<Opening> openings = new ArrayList<>();
         try {
@@ -204,7 +205,7 @@ public final class OpenDevices implements AutoCloseable {
     private LogStore open(DeviceConfig device) {
         Path path = path(device);
         formatIfEmpty(path, device, cluster);
-        return LogStore.open(path, cluster, options);
+        return opener.open(path);
     }
 
     private LogStore opened(Missing source, LogStore store) {

@@ -312,6 +312,8 @@ final class DeviceCore {
                 device.pendingByMirror.forgetDropped();
                 compressor.tick();
                 coalescer.tick();
+            } else {
+                device.cache.trim(); // leaves the memory to the other devices
             }
         } catch (IOException e) {
             fail(e);

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
+import io.ashlar.dataplane.store.log.state.MapMemory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -15,12 +16,13 @@ import org.slf4j.LoggerFactory;
  * @param cacheIdentity the identity of the current page cache, which changes at a reboot or remount
  * @param salts the source of the random number (salt) that each log segment gets, and that all
  *     records in the segment repeat
+ * @param mapMemory the memory for block map pages, which other devices may share
  */
-record DeviceEnvironment(PageCacheIdentity cacheIdentity, LongSupplier salts) {
+record DeviceEnvironment(PageCacheIdentity cacheIdentity, LongSupplier salts, MapMemory mapMemory) {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceEnvironment.class);
 
     /** Returns the real environment of the device in a directory. */
-    static DeviceEnvironment of(Path directory) throws IOException {
+    static DeviceEnvironment of(Path directory, MapMemory mapMemory) throws IOException {
         SecureRandom random = new SecureRandom();
         PageCacheIdentity cacheIdentity = PageCacheIdentity.of(directory);
         if (cacheIdentity.mount().isEmpty()) {
@@ -29,6 +31,6 @@ record DeviceEnvironment(PageCacheIdentity cacheIdentity, LongSupplier salts) {
                             + " system fails, restart the machine before using the device again",
                     directory);
         }
-        return new DeviceEnvironment(cacheIdentity, random::nextLong);
+        return new DeviceEnvironment(cacheIdentity, random::nextLong, mapMemory);
     }
 }

@@ -12,8 +12,8 @@ import io.ashlar.common.block.Blocks;
  *     recovery
  * @param aheadBytes how many bytes beyond the log's end to fill with zeros in advance, if that part
  *     of the file was never written. This speeds up small syncs; 0 disables it
- * @param mapPages the number of block map pages to cache in off-heap memory. Each takes 4 KiB and
- *     describes 1 MiB of data. When all are dirty, writes wait for a checkpoint
+ * @param mapPages the device's share of the cache of block map pages, in off-heap memory. Each
+ *     takes 4 KiB and describes 1 MiB of data. When all are dirty, writes wait for a checkpoint
  * @param readThreads the number of threads for concurrent reads
  * @param directWrites whether large batches may bypass the page cache with direct I/O
  */

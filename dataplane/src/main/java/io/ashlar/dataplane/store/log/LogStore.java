@@ -17,6 +17,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
+import io.ashlar.dataplane.store.log.state.MapMemory;
 import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.MirrorSpace;
@@ -62,10 +63,16 @@ public final class LogStore implements DeviceStore {
      *     device is unchanged
      */
     public static LogStore open(Path directory, ClusterId cluster, LogOptions options) {
+        return open(directory, cluster, options, new MapMemory());
+    }
+
+    static LogStore open(
+            Path directory, ClusterId cluster, LogOptions options, MapMemory mapMemory) {
         try {
             DirectoryFiles files = DirectoryFiles.hold(directory);
             try {
-                LogStore store = open(files, cluster, DeviceEnvironment.of(directory), options);
+                LogStore store =
+                        open(files, cluster, DeviceEnvironment.of(directory, mapMemory), options);
                 store.fileSystem = FileSystemShare.find(directory);
                 return store;
             } catch (IOException | RuntimeException e) {

@@ -25,6 +25,7 @@ import io.ashlar.dataplane.store.log.format.TwinFile;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MapIndex;
+import io.ashlar.dataplane.store.log.state.MapMemory;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.Segments;
 import io.ashlar.dataplane.store.log.write.Replay;
@@ -131,16 +132,26 @@ final class Recovery {
                             + cluster
                             + ": use it in its own cluster, or remove its files and format it");
         }
-        Recovery recovery =
-                new Recovery(
-                        files, device(files, superblock, environment.cacheIdentity(), options));
-        Found found = recovery.replay();
-        recovery.recordOutcome(found);
-        recovery.restorePreallocation();
-        return new Opened(
-                recovery.device,
-                found.end.numberedFrom(found.synced + 1),
-                recovery.resumeAt(found));
+        Device device =
+                device(
+                        files,
+                        superblock,
+                        environment.cacheIdentity(),
+                        environment.mapMemory(),
+                        options);
+        try {
+            return new Recovery(files, device).recover();
+        } catch (IOException | RuntimeException | Error e) {
+            device.cache.close();
+            throw e;
+        }
+    }
+
+    private Opened recover() throws IOException {
+        Found found = replay();
+        recordOutcome(found);
+        restorePreallocation();
+        return new Opened(device, found.end.numberedFrom(found.synced + 1), resumeAt(found));
     }
 
     /**
@@ -183,14 +194,16 @@ final class Recovery {
     /** Replays a device of any cluster in memory, without changing its files. */
     static Found inspect(DeviceFiles files, LogOptions options) throws IOException {
         Superblock superblock = superblock(files);
-        return new Recovery(files, device(files, superblock, PageCacheIdentity.UNKNOWN, options))
-                .replay();
+        Device device =
+                device(files, superblock, PageCacheIdentity.UNKNOWN, new MapMemory(), options);
+        return new Recovery(files, device).replay();
     }
 
     private static Device device(
             DeviceFiles files,
             Superblock superblock,
             PageCacheIdentity cacheIdentity,
+            MapMemory mapMemory,
             LogOptions options)
             throws IOException {
         return new Device(
@@ -201,6 +214,7 @@ final class Recovery {
                 TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.ZERO_RUNS),
                 TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, MapRoot.ZERO_RUNS),
                 cacheIdentity,
+                mapMemory,
                 options.mapPages());
     }
 

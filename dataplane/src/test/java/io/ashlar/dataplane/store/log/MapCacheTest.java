@@ -4,11 +4,24 @@ import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.file.DeviceFile;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which block map pages stay in memory. */
 class MapCacheTest {
@@ -18,23 +31,38 @@ class MapCacheTest {
     private static final LogOptions OPTIONS =
             new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, CACHE_PAGES, 1);
 
-    /** A device with one block of data in each map page. */
+    private static long block(int page) {
+        return (long) page * Blocks.PER_PAGE;
+    }
+
+    /** Writes one block of data in each map page. */
+    private static void fill(DeviceClient device, int seed) {
+        device.create(M1, 1, block(MAP_PAGES));
+        for (int page = 0; page < MAP_PAGES; page++) {
+            device.change(M1, page + 1, Samples.data(block(page), payload(seed + page, 1)));
+        }
+    }
+
     private static final class Filled {
         private final BenchDevice device;
+        private boolean failsSyncs;
 
         Filled(DeviceEnvironment environment) throws IOException {
             ForgetfulDisk disk = new ForgetfulDisk();
             Samples.format(disk, 16L << 20, 1 << 20);
-            device = new BenchDevice(disk, environment, OPTIONS);
-            device.create(M1, 1, (long) MAP_PAGES * Blocks.PER_PAGE);
-            for (int page = 0; page < MAP_PAGES; page++) {
-                device.change(M1, page + 1, Samples.data(block(page), payload(page, 1)));
-            }
+            FaultyFiles.Fault fault =
+                    new FaultyFiles.Fault() {
+                        @Override
+                        public void sync(String name, DeviceFile file) throws IOException {
+                            if (failsSyncs) {
+                                throw new IOException("Input/output error");
+                            }
+                            file.sync();
+                        }
+                    };
+            device = new BenchDevice(new FaultyFiles(disk, fault), environment, OPTIONS);
+            fill(device, 0);
             device.pass(1);
-        }
-
-        private static long block(int page) {
-            return (long) page * Blocks.PER_PAGE;
         }
 
         /** Reads and checks the block of each page in {@code [first, end)}; returns the misses. */
@@ -74,6 +102,114 @@ class MapCacheTest {
         assertEquals(0, filled.read(100, 116));
         filled.read(20, 100);
         assertEquals(16, filled.read(0, 16));
+    }
+
+    /** The busy device makes passes over some pages, while the other does its own work. */
+    private static void compete(Filled busy, int pages, Runnable other) {
+        for (int pass = 0; pass < 20; pass++) {
+            for (int page = 0; page < pages; page += 4) {
+                busy.read(page, page + 4);
+                other.run();
+            }
+        }
+    }
+
+    @Test
+    void aBusyDeviceTakesTheMemoryOfAnIdleOneAndReturnsIt() throws IOException {
+        Filled first = new Filled(environment);
+        Filled second = new Filled(environment);
+        for (List<Filled> busyAndIdle : List.of(List.of(first, second), List.of(second, first))) {
+            Filled busy = busyAndIdle.getFirst();
+            Filled idle = busyAndIdle.getLast();
+            compete(
+                    busy,
+                    52,
+                    () -> {
+                        idle.device.pass(1);
+                        assertTrue(busy.cachedPages() + idle.cachedPages() <= 2 * CACHE_PAGES);
+                    });
+            assertEquals(0, busy.read(0, 52));
+        }
+    }
+
+    @Test
+    void aDeviceKeepsThePagesThatItUses() throws IOException {
+        Filled steady = new Filled(environment);
+        steady.read(0, 20);
+        steady.read(0, 20);
+        Filled scanning = new Filled(environment);
+        compete(scanning, MAP_PAGES, () -> steady.read(0, 20));
+        assertEquals(0, steady.read(0, 20));
+        assertTrue(scanning.cachedPages() > CACHE_PAGES);
+    }
+
+    @Test
+    void anIdleDeviceKeepsAQuarterOfItsShare() throws IOException {
+        Filled idle = new Filled(environment);
+        Filled busy = new Filled(environment);
+        compete(busy, MAP_PAGES, () -> idle.device.pass(1));
+        assertEquals(CACHE_PAGES / 4, idle.cachedPages());
+        assertEquals(2 * CACHE_PAGES - CACHE_PAGES / 4, busy.cachedPages());
+    }
+
+    @Test
+    void aFailedDeviceGivesUpItsMemory() throws IOException {
+        Filled failed = new Filled(environment);
+        failed.read(0, MAP_PAGES);
+        failed.failsSyncs = true;
+        failed.device.change(M1, MAP_PAGES + 1, Samples.data(1, payload(1, 1)));
+        failed.device.failed(M1, new StoreRequest.Sync());
+        Filled busy = new Filled(environment);
+        compete(busy, 52, failed.device::tick);
+        assertEquals(0, busy.read(0, 52));
+    }
+
+    @Test
+    void aClosedDeviceTakesItsShareAlong() throws IOException {
+        Filled idle = new Filled(environment);
+        Filled busy = new Filled(environment);
+        compete(busy, MAP_PAGES, () -> idle.device.pass(1));
+        idle.device.close();
+        busy.read(0, MAP_PAGES);
+        assertEquals(CACHE_PAGES, busy.cachedPages());
+    }
+
+    @Test
+    void aRacingReaderMayLookUpAnOffsetOfALargerDevice() throws IOException {
+        assertEquals(0, new Filled(environment).device.device().segments.generationAt(1L << 40));
+    }
+
+    @Test
+    void concurrentDevicesNeverSeeEachOthersPages(@TempDir Path directory) throws Exception {
+        DeviceOpener opener = new DeviceOpener(Samples.CLUSTER, OPTIONS);
+        List<Callable<Void>> clients = new ArrayList<>();
+        for (int seed : new int[] {1000, 2000, 3000}) {
+            Path path = Files.createDirectory(directory.resolve("device-" + seed));
+            Samples.format(path, "32MiB");
+            clients.add(() -> {
+                try (LogStore store = opener.open(path)) {
+                    fill(new BlockingClient(store), seed);
+                }
+                for (int run = 0; run < 3; run++) {
+                    try (LogStore store = opener.open(path)) {
+                        readAtRandom(new BlockingClient(store), seed, new Random(seed + run));
+                    }
+                }
+                return null;
+            });
+        }
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            for (Future<Void> client : threads.invokeAll(clients)) {
+                client.get();
+            }
+        }
+    }
+
+    private static void readAtRandom(DeviceClient device, int seed, Random random) {
+        for (int i = 0; i < 1000; i++) {
+            int page = random.nextInt(1 + random.nextInt(MAP_PAGES));
+            assertEquals(payload(seed + page, 1), device.read(M1, range(block(page), 1)));
+        }
     }
 
     @Test

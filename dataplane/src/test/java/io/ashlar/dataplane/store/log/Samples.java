@@ -23,6 +23,7 @@ import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.state.MapMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public final class Samples {
     }
 
     static DeviceEnvironment environment(String bootId, LongSupplier salts) {
-        return new DeviceEnvironment(boot(bootId), salts);
+        return new DeviceEnvironment(boot(bootId), salts, new MapMemory());
     }
 
     public static MirrorLabel label(long extent, long blocks) {
@@ -143,6 +144,7 @@ public final class Samples {
     static LogStore open(Path directory, FaultyFiles.Fault fault, LogOptions options)
             throws IOException {
         DeviceFiles files = new FaultyFiles(DirectoryFiles.hold(directory), fault);
-        return LogStore.open(files, CLUSTER, DeviceEnvironment.of(directory), options);
+        return LogStore.open(
+                files, CLUSTER, DeviceEnvironment.of(directory, new MapMemory()), options);
     }
 }

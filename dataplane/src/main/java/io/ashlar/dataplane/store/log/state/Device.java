@@ -77,6 +77,7 @@ public final class Device implements AutoCloseable {
             TwinFile table,
             TwinFile root,
             PageCacheIdentity cacheIdentity,
+            MapMemory mapMemory,
             int mapPages) {
         this.superblock = superblock;
         this.files = files;
@@ -86,9 +87,9 @@ public final class Device implements AutoCloseable {
         this.mark = mark;
         this.table = table;
         this.root = root;
-        this.cache = new MapPageCache(mapPages);
         this.segments = new Segments(superblock);
         this.cacheIdentity = cacheIdentity;
+        this.cache = new MapPageCache(mapMemory, mapPages); // last, because it must be closed
     }
 
     /** Builds the device table from the current state. */
@@ -100,11 +101,11 @@ public final class Device implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        cache.close();
         log.close();
         mark.close();
         table.close();
         root.close();
-        cache.close();
         files.close();
     }
 }

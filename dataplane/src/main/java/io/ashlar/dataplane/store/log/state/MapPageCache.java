@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.LongAdder;
  * evicts clean pages with the CLOCK algorithm: in the order in which they were loaded, except that
  * a page which was used meanwhile gets a second chance. Dirty pages cannot be evicted until a
  * checkpoint has stored them. A checkpoint is therefore due when the dirty pages exceed half the
- * limit, and writes wait when the dirty pages exceed the whole limit. Runs on the device thread.
+ * limit, and writes wait when the dirty pages exceed the whole limit. The limit changes as the
+ * devices of a server share their {@link MapMemory}. Runs on the device thread.
  */
 public final class MapPageCache implements AutoCloseable {
 
@@ -42,8 +43,9 @@ public final class MapPageCache implements AutoCloseable {
     private final ArrayDeque<MapPage> loaded = new ArrayDeque<>();
     private final SequencedSet<MapIndex.Part> parts = new LinkedHashSet<>();
     private final LongAdder misses = new LongAdder();
-    private final int limit;
-    private final PageSlab slab = new PageSlab(MapPage.MEMORY);
+    private final MapMemory.Quota quota;
+    private final PageSlab slab;
+    private final int maxParts;
 
     /**
      * The memory for index parts. It is separate from the memory for map pages, so that a reader
@@ -51,7 +53,7 @@ public final class MapPageCache implements AutoCloseable {
      */
     private final PageSlab index = new PageSlab(Blocks.SIZE);
 
-    private final MemorySegment holes = slab.take();
+    private final MemorySegment holes;
     private List<MapPage> changed = new ArrayList<>();
     private int dirty;
     private int indexDirty;
@@ -59,9 +61,13 @@ public final class MapPageCache implements AutoCloseable {
     private int partsSinceTrim;
     private int pagesSinceTrim;
     private long fetches;
+    private boolean closed;
 
-    MapPageCache(int limit) {
-        this.limit = limit;
+    MapPageCache(MapMemory memory, int share) {
+        this.quota = memory.join(share);
+        this.slab = quota.slab();
+        this.maxParts = Math.max(MIN_PARTS, share / PAGES_PER_PART);
+        this.holes = slab.take();
     }
 
     /** Returns the shared memory of a page of holes. It must not be modified. */
@@ -192,12 +198,12 @@ public final class MapPageCache implements AutoCloseable {
 
     /** Returns whether so many pages are dirty that a checkpoint is due. */
     public boolean needsCheckpoint() {
-        return dirty > limit / 2;
+        return dirty > quota.dirtyLimit() / 2;
     }
 
     /** Returns whether writes must wait for a checkpoint. */
     public boolean full() {
-        return dirty > limit;
+        return dirty > quota.dirtyLimit();
     }
 
     /**
@@ -211,16 +217,41 @@ public final class MapPageCache implements AutoCloseable {
             loaded.removeIf(MapPageCache::isRemoved);
             changed.removeIf(MapPageCache::isRemoved);
         }
-        for (int n = SCANS_PER_EVICTION * (loaded.size() - limit);
-                n > 0 && loaded.size() > limit;
+        quota.resizeFor(loaded.size());
+        releaseUnused(quota.catchUp(evictExcess()));
+        trimIndex();
+    }
+
+    /** Returns the number of pages that it has examined. */
+    private int evictExcess() {
+        int examined = 0;
+        for (int n = SCANS_PER_EVICTION * (loaded.size() - quota.limit());
+                n > 0 && loaded.size() > quota.limit();
                 n--) {
-            skipReferenced();
-            MapPage oldest = loaded.remove();
-            if (!oldest.map().evict(oldest)) {
-                loaded.add(oldest);
+            examined += skipReferenced() + 1;
+            evictOldest();
+        }
+        return examined;
+    }
+
+    /** Examines this many slots, the empty ones first, and leaves the unused ones to others. */
+    private void releaseUnused(int slots) {
+        int empty = Math.clamp(quota.limit() - loaded.size(), 0, slots);
+        for (int n = empty; n < slots; n++) {
+            if (loaded.element().takeReference()) {
+                loaded.add(loaded.remove());
+            } else {
+                evictOldest();
             }
         }
-        trimIndex();
+        quota.release(Math.clamp(quota.limit() - loaded.size(), 0, slots));
+    }
+
+    private void evictOldest() {
+        MapPage oldest = loaded.remove();
+        if (!oldest.map().evict(oldest)) {
+            loaded.add(oldest);
+        }
     }
 
     /** The request that has loaded a page does not earn it a second chance. */
@@ -232,10 +263,12 @@ public final class MapPageCache implements AutoCloseable {
         }
     }
 
-    private void skipReferenced() {
-        for (int n = 0; n < MAX_SECOND_CHANCES && loaded.element().takeReference(); n++) {
+    private int skipReferenced() {
+        int skipped = 0;
+        for (; skipped < MAX_SECOND_CHANCES && loaded.element().takeReference(); skipped++) {
             loaded.add(loaded.remove());
         }
+        return skipped;
     }
 
     /**
@@ -243,7 +276,6 @@ public final class MapPageCache implements AutoCloseable {
      * parts of cached pages cannot be evicted.
      */
     private void trimIndex() {
-        int maxParts = Math.max(MIN_PARTS, limit / PAGES_PER_PART);
         for (int n = SCANS_PER_EVICTION * partsSinceTrim; n > 0 && parts.size() > maxParts; n--) {
             MapIndex.Part oldest = parts.getFirst();
             if (!oldest.evict()) {
@@ -258,9 +290,15 @@ public final class MapPageCache implements AutoCloseable {
         return parts.size();
     }
 
+    /** Leaves the pages' memory to the other devices. No map may be used afterwards. */
     @Override
     public void close() {
-        slab.close();
-        index.close();
+        if (!closed) {
+            closed = true;
+            loaded.stream().filter(page -> !isRemoved(page)).forEach(this::release);
+            slab.release(holes);
+            quota.leave();
+            index.close();
+        }
     }
 }

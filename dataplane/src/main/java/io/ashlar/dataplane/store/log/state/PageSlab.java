@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 
 /**
  * A slab allocator for block map pages and index parts. The memory is off-heap, so the JVM's
- * garbage collector never copies it. Memory is not returned to the system until the device is
- * closed. {@link MapPageCache} limits how much is allocated.
+ * garbage collector never copies it. Memory is not returned to the system until the slab is closed.
+ * {@link MapPageCache} limits how much is allocated. Thread-safe.
  */
 final class PageSlab implements AutoCloseable {
 
@@ -24,17 +24,21 @@ final class PageSlab implements AutoCloseable {
 
     /** Allocates a zeroed page. */
     MemorySegment take() {
+        return takeAny().fill((byte) 0);
+    }
+
+    private synchronized MemorySegment takeAny() {
         if (free.isEmpty()) {
             MemorySegment chunk = arena.allocate((long) PAGES_PER_CHUNK * pageBytes, Long.BYTES);
             for (int i = 0; i < PAGES_PER_CHUNK; i++) {
                 free.add(chunk.asSlice((long) i * pageBytes, pageBytes));
             }
         }
-        return free.remove().fill((byte) 0);
+        return free.remove();
     }
 
     /** Frees a page for reuse. */
-    void release(MemorySegment page) {
+    synchronized void release(MemorySegment page) {
         free.add(page);
     }
 

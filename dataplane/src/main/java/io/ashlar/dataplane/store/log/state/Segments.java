@@ -162,7 +162,10 @@ public final class Segments {
 
     /** Returns the generation of the segment at a log offset, or 0 for offset 0. Thread-safe. */
     public long generationAt(long at) {
-        return at == 0 ? 0 : (long) GENERATION.getAcquire(generations, of(at));
+        // A reader that races with an eviction may have an offset from another device's map page.
+        return at == 0 || of(at) >= generations.length
+                ? 0
+                : (long) GENERATION.getAcquire(generations, of(at));
     }
 
     public long salt(int segment) {

@@ -1,0 +1,26 @@
+package io.ashlar.dataplane.store.log;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.dataplane.store.log.state.MapMemory;
+import java.nio.file.Path;
+
+/** Opens the devices of one server, which share their block map cache. Thread-safe. */
+@Internal
+public final class DeviceOpener {
+
+    private final ClusterId cluster;
+    private final LogOptions options;
+    private final MapMemory mapMemory = new MapMemory();
+
+    /** Each device adds {@link LogOptions#mapPages} to the cache while it is open. */
+    public DeviceOpener(ClusterId cluster, LogOptions options) {
+        this.cluster = cluster;
+        this.options = options;
+    }
+
+    /** See {@link LogStore#open(Path, ClusterId, LogOptions)}. */
+    public LogStore open(Path directory) {
+        return LogStore.open(directory, cluster, options, mapMemory);
+    }
+}
