@@ -81,17 +81,13 @@ public final class SegmentReader {
     }
 
     private int copy(long at, byte[] target) throws IOException {
-        int done = 0;
-        while (done < target.length) {
-            ByteBuffer some = bytes(at + done, Math.min(window.capacity(), target.length - done));
-            if (!some.hasRemaining()) {
-                break;
-            }
-            int n = some.remaining();
-            some.get(target, done, n);
-            done += n;
+        if (target.length > window.capacity()) {
+            return log.read(ByteBuffer.wrap(target), at);
         }
-        return done;
+        ByteBuffer found = bytes(at, target.length);
+        int length = found.remaining();
+        found.get(target, 0, length);
+        return length;
     }
 
     /** Returns {@code length} bytes from an offset, or fewer at the end of the file. */
