@@ -66,8 +66,9 @@ public record ServerConfig(
     public static final long DEFAULT_RESYNC = 512L << 20;
 
     /**
-     * The default block map cache on a small machine ({@link ServerSizing}): 1 GiB, allocated as
-     * blocks are written. It covers 256 GiB of data; further map pages are read from the device.
+     * A device's default share of the block map cache on a small machine ({@link ServerSizing}): 1
+     * GiB, allocated as blocks are written. It covers 256 GiB of data; further map pages are read
+     * from the device.
      */
     public static final long DEFAULT_MAP = 1L << 30;
 

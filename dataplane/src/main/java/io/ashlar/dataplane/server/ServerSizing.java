@@ -22,7 +22,7 @@ public final class ServerSizing {
 
     private ServerSizing() {}
 
-    /** Returns the default size of each device's block map cache in this process. */
+    /** Returns the default share of each device in the block map cache in this process. */
     public static long mapBytes(int devices) {
         long memoryBytes = Long.getLong(MEMORY_PROPERTY, 0) << 20;
         return mapBytes(memoryBytes, Runtime.getRuntime().maxMemory(), devices);

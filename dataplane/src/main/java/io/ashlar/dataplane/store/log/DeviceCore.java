@@ -313,7 +313,7 @@ final class DeviceCore {
                 compressor.tick();
                 coalescer.tick();
             } else {
-                device.cache.trim(); // leaves the memory to the other devices
+                device.cache.releaseUnused();
             }
         } catch (IOException e) {
             fail(e);
@@ -764,6 +764,9 @@ final class DeviceCore {
             written += tail.takeWritten();
             logBytes.addAndGet(written);
             device.cache.trim();
+            if (mayClean) {
+                device.cache.releaseUnused();
+            }
             admission.publish();
             durability.start(written);
         } catch (IOException | UncheckedIOException e) {

@@ -89,9 +89,15 @@ public final class LogStore implements DeviceStore {
             DeviceFiles files, ClusterId cluster, DeviceEnvironment environment, LogOptions options)
             throws IOException {
         Recovery.Opened opened = Recovery.open(files, cluster, environment, options);
-        DeviceThread thread = new DeviceThread(opened, environment, options);
-        thread.start();
-        return new LogStore(thread);
+        try {
+            DeviceThread thread = new DeviceThread(opened, environment, options);
+            LogStore store = new LogStore(thread);
+            thread.start();
+            return store;
+        } catch (RuntimeException | Error e) {
+            opened.device().cache.close();
+            throw e;
+        }
     }
 
     @Override

@@ -153,6 +153,31 @@ class MapCacheTest {
     }
 
     @Test
+    void dirtyPagesRegainTheShareOfTheirDevice() throws IOException {
+        Filled writer = new Filled(environment);
+        Filled reader = new Filled(environment);
+        compete(reader, MAP_PAGES, () -> writer.device.pass(1));
+        int pages = CACHE_PAGES / 4;
+        long seq = MAP_PAGES;
+        int mostDirty = 0;
+        for (int i = 0; i < 20 * pages; i++) {
+            writer.device.change(M1, ++seq, Samples.data(block(i % pages), payload(i, 1)));
+            mostDirty = Math.max(mostDirty, writer.device.device().cache.dirty());
+            writer.device.pass(1);
+            reader.device.pass(1);
+        }
+        assertEquals(pages, mostDirty);
+    }
+
+    @Test
+    void anEventLoopDoesNotEvictPagesForOtherDevices() throws IOException {
+        Filled inline = new Filled(environment);
+        inline.device.runInline();
+        compete(new Filled(environment), MAP_PAGES, inline.device::flush);
+        assertEquals(CACHE_PAGES, inline.cachedPages());
+    }
+
+    @Test
     void aFailedDeviceGivesUpItsMemory() throws IOException {
         Filled failed = new Filled(environment);
         failed.read(0, MAP_PAGES);

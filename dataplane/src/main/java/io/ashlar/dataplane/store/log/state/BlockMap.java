@@ -392,6 +392,7 @@ public final class BlockMap {
                 return page;
             }
         } catch (IOException e) {
+            cache.remove(page);
             throw new UncheckedIOException("cannot read block map page " + number, e);
         }
         for (int i = 0; i < Blocks.PER_PAGE; i++) {

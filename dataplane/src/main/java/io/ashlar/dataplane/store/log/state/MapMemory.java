@@ -13,8 +13,11 @@ import io.ashlar.common.api.Internal;
 @Internal
 public final class MapMemory {
 
-    /** A device keeps a quarter of its share, because one that hangs returns no slots. */
+    /** A device keeps a quarter of its share, because a borrower may hang and return nothing. */
     private static final int MIN_QUOTA_DIVISOR = 4;
+
+    /** A checkpoint is due when half of the slots are dirty, so a device asks for more before. */
+    private static final int SLOTS_PER_DIRTY_PAGE = 3;
 
     /** Giving up this many slots at once takes a few milliseconds. */
     private static final int MAX_STEP = 16 << 10;
@@ -79,32 +82,46 @@ public final class MapMemory {
             return limit;
         }
 
-        /** Dirty pages never use borrowed slots, because recovery must hold them all again. */
+        /** Dirty pages never use borrowed slots, because recovery has only the share. */
         int dirtyLimit() {
             return Math.min(limit, share);
         }
 
-        /** Takes free slots for this many pages, or returns those of a device that has left. */
-        void resizeFor(int pages) {
-            if (free < 0 ? limit > share : free > 0 && pages > limit) {
-                limit += take(-Math.clamp(limit - share, 0, MAX_STEP), Math.max(0, pages - limit));
+        /** Returns the slots that keep a checkpoint from coming earlier than with a full share. */
+        private int neededFor(int dirty) {
+            return (int) Math.min(share, (long) SLOTS_PER_DIRTY_PAGE * dirty);
+        }
+
+        /** Takes free slots for these pages, or returns those of a device that has left. */
+        void resizeFor(int loaded, int dirty) {
+            int lacking = Math.max(0, Math.max(loaded, neededFor(dirty)) - limit);
+            if (free < 0 ? limit > share : free > 0 && lacking > 0) {
+                limit += take(-Math.clamp(limit - share, 0, MAX_STEP), lacking);
             }
         }
 
-        /**
-         * Counts the slots that the device has examined to make room for its own pages, and returns
-         * how many more it must examine now, to give up those that it does not use.
-         */
-        int catchUp(int examined) {
-            if (examined > 0) {
-                advance(examined);
+        /** Counts slots that the device has examined to make room for its own pages. */
+        void examined(int slots) {
+            if (slots > 0) {
+                advance(slots);
+                lag -= slots;
             }
+        }
+
+        /** A page that becomes dirty while slots are lacking advances the hand like a miss. */
+        void dirtied(int dirty) {
+            examined(neededFor(dirty) > limit ? SLOTS_PER_DIRTY_PAGE : 0);
+        }
+
+        /** Returns how many slots the device must examine now, to give up the unused ones. */
+        int catchUp(int dirty) {
             double now = turns;
-            lag = Math.clamp(lag + (now - seenTurns) * limit - examined, -limit, limit);
+            lag = Math.clamp(lag + (now - seenTurns) * limit, -limit, limit);
             seenTurns = now;
             int due = Math.clamp((long) lag, 0, MAX_STEP);
             lag -= due;
-            return Math.min(due, limit - Math.ceilDiv(share, MIN_QUOTA_DIVISOR));
+            int kept = Math.max(Math.ceilDiv(share, MIN_QUOTA_DIVISOR), neededFor(dirty));
+            return Math.clamp(limit - kept, 0, due);
         }
 
         /** Gives up slots that hold no page. */

@@ -167,6 +167,7 @@ public final class MapPageCache implements AutoCloseable {
             page.dirty(true);
             changed.add(page);
             dirty++;
+            quota.dirtied(dirty);
         }
     }
 
@@ -217,8 +218,8 @@ public final class MapPageCache implements AutoCloseable {
             loaded.removeIf(MapPageCache::isRemoved);
             changed.removeIf(MapPageCache::isRemoved);
         }
-        quota.resizeFor(loaded.size());
-        releaseUnused(quota.catchUp(evictExcess()));
+        quota.resizeFor(loaded.size(), dirty);
+        quota.examined(evictExcess());
         trimIndex();
     }
 
@@ -234,8 +235,12 @@ public final class MapPageCache implements AutoCloseable {
         return examined;
     }
 
-    /** Examines this many slots, the empty ones first, and leaves the unused ones to others. */
-    private void releaseUnused(int slots) {
+    /**
+     * Leaves empty slots, and those of unused pages, to devices that have more misses. Call this
+     * after {@link #trim}, and not on an event loop.
+     */
+    public void releaseUnused() {
+        int slots = quota.catchUp(dirty);
         int empty = Math.clamp(quota.limit() - loaded.size(), 0, slots);
         for (int n = empty; n < slots; n++) {
             if (loaded.element().takeReference()) {
