@@ -134,7 +134,7 @@ class CleanerChunksTest implements IoTaskRunner {
         begin(SEGMENT).step(Long.MAX_VALUE);
         assertAllMoved();
         long read = disk.bytesRead() - before;
-        assertTrue(read > BLOCKS.size() * Blocks.SIZE && read <= SEGMENT, read + " bytes");
+        assertTrue(read > (long) BLOCKS.size() * Blocks.SIZE && read <= SEGMENT, read + " bytes");
     }
 
     @Test
