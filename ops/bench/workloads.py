@@ -1,0 +1,169 @@
+"""The workloads of ops/bench/uncached, and the data that they run on."""
+
+import dataclasses
+import sys
+import time
+
+from rig import output_of
+from systems import COPIES, Ashlar, Job, System
+
+KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
+BLOCK = 4 * KIB
+SMALL_VOLUMES, SMALL_BYTES = 16, 32 * MIB
+SPARSE_BYTES = 32 * GIB
+SPARSE_MAP_BYTES = SPARSE_BYTES // 256
+CLONE_DEPTH = 3
+COMPRESSION_SECONDS = 120
+
+
+@dataclasses.dataclass(frozen=True)
+class Layout:
+    """Volumes that were written in order. Each layout gets a new cluster."""
+
+    volumes: int = 1
+    overwritten: bool = False  # each block once, in random order
+    fullness: float | None = None  # the volume's share of the free space of an empty device
+
+    def volume_bytes(self, size: int) -> int:
+        return size if self.volumes == 1 else SMALL_BYTES
+
+    def server_options(self) -> list[str]:
+        return []
+
+    def write(self, cluster: Ashlar, system: System, size: int) -> None:
+        if self.fullness:
+            size = int(cluster.free_bytes() * self.fullness) // MIB * MIB
+        for volume in range(self.volumes):
+            cluster.add_volume(system, volume, self.volume_bytes(size))
+        system.fio([Job("write", MIB, 4, volume=volume) for volume in range(self.volumes)])
+        if self.overwritten:
+            system.fio([Job("randwrite", BLOCK, 32)])
+
+
+@dataclasses.dataclass(frozen=True)
+class Sparse(Layout):
+    """Full map pages but little data: zeros everywhere, then one block in each MiB."""
+
+    cached_share: float = 1  # of the block map
+
+    def server_options(self) -> list[str]:
+        return [f"--map-memory={int(SPARSE_MAP_BYTES * self.cached_share)}"]
+
+    def write(self, cluster: Ashlar, system: System, size: int) -> None:
+        cluster.add_volume(system, 0, SPARSE_BYTES, "blockalign=1m")
+        output_of("qemu-io", "-f", "raw", cluster.volume_uri(0),
+                  *(f"-cwrite -z {i}G 1G" for i in range(SPARSE_BYTES // GIB)))
+        system.fio([Job("write:1020k", BLOCK, 32)], f"io_size={SPARSE_BYTES // 256}")
+
+
+@dataclasses.dataclass(frozen=True)
+class Compressed(Layout):
+    """Data that compresses to about a half."""
+
+    def write(self, cluster: Ashlar, system: System, size: int) -> None:
+        cluster.add_volume(system, 0, size)
+        cluster.ashlar("volume", "set", "volume-0", "--compression", "zstd")
+        system.fio([Job("write", MIB, 4)], "buffer_compress_percentage=50")
+        deadline = time.monotonic() + COMPRESSION_SECONDS
+        while time.monotonic() < deadline:
+            volume = cluster.ashlar("df")["volumes"][0]
+            if (volume.get("savedBytes") or 0) > 0.42 * (volume.get("usedBytes") or 1):
+                return
+            time.sleep(1)
+        sys.exit("bench: the volume was not compressed")
+
+
+@dataclasses.dataclass(frozen=True)
+class Clone(Layout):
+    """A chain of clones, each of which has overwritten 1/16 of the blocks."""
+
+    def write(self, cluster: Ashlar, system: System, size: int) -> None:
+        first = CLONE_DEPTH * COPIES  # so that one server coordinates all
+        cluster.add_volume(system, first, size)
+        system.fio([Job("write", MIB, 4, volume=first)])
+        for volume in range(first - COPIES, -1, -COPIES):
+            snapshot = f"volume-{volume + COPIES}@parent"
+            cluster.ashlar("snapshot", "create", snapshot)
+            cluster.ashlar("snapshot", "clone", snapshot, f"volume-{volume}")
+            cluster.attach(system, volume, size)
+            system.fio([Job("randwrite", BLOCK, 32, volume=volume)], f"io_size={size // 16}",
+                       seed=volume + 1)
+
+
+@dataclasses.dataclass(frozen=True)
+class Workload:
+    """`jobs` are measured, and `neighbour` runs next to them."""
+
+    description: str
+    layout: Layout
+    jobs: list[Job]
+    neighbour: Job | None = None
+    cached: bool = False
+
+
+def mixed(depth: int, volume: int = 0, hops: int = 0) -> Job:
+    return Job("randrw", BLOCK, depth, ("rwmixread=70",), volume, hops)
+
+
+def greedy(volume: int) -> Job:
+    return Job("write", 128 * KIB, 128, volume=volume)
+
+
+FRAGMENTED, MANY = Layout(overwritten=True), Layout(SMALL_VOLUMES)
+# A server gives its maps an eighth of its memory, and the maps of a TiB take 4 GiB.
+LARGE_SERVER, FEW_MAPS = Sparse(cached_share=1 / 4), Sparse(cached_share=1 / 16)
+LONG_READER = [Job("read", MIB, 8)]
+READER, DEEP_READER = [Job("randread", BLOCK, 1)], [Job("randread", BLOCK, 32)]
+WRITER, DEEP_WRITER = [Job("randwrite", BLOCK, 1)], [Job("randwrite", BLOCK, 32)]
+WORKLOADS = {
+    "sequential-read": Workload(
+        "1 MiB reads, depth 8, of a volume that was written sequentially", Layout(), LONG_READER),
+    "sequential-read-1": Workload(
+        "the same with 128 KiB, at depth 1", Layout(), [Job("read", 128 * KIB, 1)]),
+    "fragmented-read": Workload(
+        "1 MiB reads, depth 8, of a volume that was written at random", FRAGMENTED, LONG_READER),
+    "random-read-1": Workload("4 KiB random reads, depth 1", FRAGMENTED, READER),
+    "random-read-32": Workload("4 KiB random reads, depth 32", FRAGMENTED, DEEP_READER),
+    "cached-read-32": Workload(
+        "the same without evictions", FRAGMENTED, DEEP_READER, cached=True),
+    "mixed-32": Workload("4 KiB, 70 % reads, depth 32", FRAGMENTED, [mixed(32)]),
+    "write-1": Workload("4 KiB random writes, depth 1", FRAGMENTED, WRITER, cached=True),
+    "write-32": Workload("the same at depth 32", FRAGMENTED, DEEP_WRITER, cached=True),
+    "write-flush": Workload(
+        "the same at depth 1, each with a flush",
+        FRAGMENTED, [WRITER[0].plus("fsync=1")], cached=True),
+    "write-64k": Workload(
+        "64 KiB random writes, depth 8", FRAGMENTED, [Job("randwrite", 64 * KIB, 8)], cached=True),
+    "write-1m": Workload(
+        "1 MiB sequential writes, depth 8", Layout(), [Job("write", MIB, 8)], cached=True),
+    "compressed-read-32": Workload(
+        "random-read-32 of a compressed volume", Compressed(), DEEP_READER),
+    "compressed-read-1m": Workload("the same for sequential-read", Compressed(), LONG_READER),
+    "clone-read-32": Workload("random-read-32 of a clone at depth 3", Clone(), DEEP_READER),
+    "large-server-read": Workload(
+        "random-read-32 with 8 GiB of memory for each TiB of data", LARGE_SERVER, DEEP_READER),
+    "large-server-write": Workload("the same for write-32", LARGE_SERVER, DEEP_WRITER),
+    "map-miss-read-1": Workload(
+        "random-read-1 with 1/16 of the block map in memory", FEW_MAPS, READER),
+    "map-miss-read-32": Workload("the same for random-read-32", FEW_MAPS, DEEP_READER),
+    "map-miss-mixed-32": Workload("the same for mixed-32", FEW_MAPS, [mixed(32)]),
+    "map-miss-write-32": Workload("the same for write-32", FEW_MAPS, DEEP_WRITER),
+    "many-volumes": Workload(
+        "16 volumes, 4 KiB, 70 % reads, depth 4 each",
+        MANY, [mixed(4, volume) for volume in range(SMALL_VOLUMES)]),
+    "many-forwarded": Workload(
+        "the same through servers that forward",
+        MANY, [mixed(4, volume, hops=1) for volume in range(SMALL_VOLUMES)]),
+    "writer-alone": Workload("4 KiB random writes, depth 1", MANY, WRITER),
+    "greedy-alone": Workload("128 KiB sequential writes, depth 128", MANY, [greedy(1)]),
+    "neighbour-same-server": Workload(
+        "the writer, next to a greedy volume with the same coordinator",
+        MANY, WRITER, greedy(COPIES)),
+    "neighbour-other-server": Workload(
+        "the writer, next to a greedy volume with another coordinator", MANY, WRITER, greedy(1)),
+    "aged-80": Workload(
+        "4 KiB random writes, depth 32, on devices that are 80 % full",
+        Layout(overwritten=True, fullness=0.8), DEEP_WRITER),
+    "aged-96": Workload(
+        "the same, 96 % full", Layout(overwritten=True, fullness=0.96), DEEP_WRITER),
+}
