@@ -24,6 +24,7 @@ import io.ashlar.dataplane.store.log.gc.Compressor;
 import io.ashlar.dataplane.store.log.gc.Housekeeping;
 import io.ashlar.dataplane.store.log.gc.LogShrinker;
 import io.ashlar.dataplane.store.log.read.ChangedBlocksScan;
+import io.ashlar.dataplane.store.log.read.DirectReads;
 import io.ashlar.dataplane.store.log.read.DiskReads;
 import io.ashlar.dataplane.store.log.read.FastPathReads;
 import io.ashlar.dataplane.store.log.read.Reads;
@@ -97,6 +98,7 @@ final class DeviceCore {
     private final LogShrinker shrinker;
     private final Compressor compressor;
     private final Coalescer coalescer;
+    private final DirectReads directReads;
     private final Reads reads;
     private final TailReads tailReads;
     private final MapMissQueue mapMisses;
@@ -150,7 +152,8 @@ final class DeviceCore {
         this.compressor =
                 new Compressor(device, tail, space, admission, appender, durability, ioTasks);
         this.coalescer = new Coalescer(device, space, checkpoint, appender, durability);
-        this.reads = new Reads(device, tail, ioTasks);
+        this.directReads = new DirectReads(device);
+        this.reads = new Reads(device, tail, ioTasks, directReads);
         this.tailReads = new TailReads(device);
         this.mapMisses = new MapMissQueue(device, ioTasks, this::process);
         this.recovered = device.mirrors.values().stream().map(MirrorState::stored).toList();
@@ -161,7 +164,8 @@ final class DeviceCore {
 
     /** Creates the read path that bypasses this class. */
     FastPathReads fastPathReads(DiskReads disk, FastPathReads.Fallback fallback) {
-        return new FastPathReads(device, tail, () -> failure.isPresent(), disk, fallback);
+        return new FastPathReads(
+                device, tail, () -> failure.isPresent(), disk, directReads, fallback);
     }
 
     Compressor compressor() {

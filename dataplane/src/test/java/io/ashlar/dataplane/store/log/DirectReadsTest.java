@@ -115,6 +115,7 @@ final class DirectReadsTest {
 
     @Test
     void answersWhenAllPiecesHaveArrived() {
+        write(100, payload(3, 2));
         write(13, payload(2, 1));
         CompletableFuture<StoreAnswer> answer = read(4);
         assertEquals(2, completeAll());
@@ -122,6 +123,22 @@ final class DirectReadsTest {
         assertEquals(payload(1, 2), data(answer).slice(0, 2));
         assertEquals(Payload.zeros(1), data(answer).slice(2, 1));
         assertEquals(payload(2, 1), data(answer).slice(3, 1));
+    }
+
+    @Test
+    void neighboursInTheLogShareARequest() {
+        write(12, payload(2, 1));
+        CompletableFuture<StoreAnswer> answer = read(3);
+        assertEquals(1, completeAll());
+        assertEquals(payload(2, 1), data(answer).slice(2, 1));
+    }
+
+    @Test
+    void theLongestShortReadIsSplitIntoRequests() {
+        write(10, payload(2, 16));
+        CompletableFuture<StoreAnswer> answer = read(16);
+        assertEquals(4, completeAll());
+        assertEquals(payload(2, 16), data(answer));
     }
 
     @ParameterizedTest

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -191,9 +192,32 @@ final class ScatteredReadsTest {
     }
 
     @Test
-    void longRunsAreReadThroughThePageCache() {
+    void longRunsAreSplitIntoRanges() {
         scatter(1, 16);
+        assertContent();
+        assertEquals(8, direct.size());
+        assertEquals(List.of(), buffered);
+    }
+
+    @Test
+    void aContiguousReadThatIsAloneUsesReadahead() {
+        scatter(BLOCKS, 1);
         assertEquals(List.of(), ranges());
+    }
+
+    @Test
+    void contiguousReadsBesideAnotherAreDirectExceptForASample() {
+        scatter(BLOCKS, 1);
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        failsBuffered = _ -> blocked.complete(true) && resumed.join();
+        store.submit(M1, new StoreRequest.Read(range(0, BLOCKS)), _ -> {});
+        try {
+            blocked.join();
+            assertEquals(126, IntStream.range(0, 128).filter(_ -> !ranges().isEmpty()).count());
+        } finally {
+            resumed.complete(false);
+        }
     }
 
     @Test
@@ -207,13 +231,13 @@ final class ScatteredReadsTest {
     }
 
     @Test
-    void aPieceThatFailsOrIsWrongIsReadAgainThroughThePageCache() {
+    void aPieceThatFailsOrABlockThatIsWrongIsReadAgainThroughThePageCache() {
         scatter(2, 1);
         List<Long> all = ranges();
         failsDirectly = at -> at == all.get(7);
         wrongDirectly = at -> at == all.get(3);
         assertContent();
-        assertEquals(List.of(all.get(7), all.get(3)), buffered);
+        assertEquals(List.of(all.get(7), all.get(3) + Blocks.SIZE), buffered);
     }
 
     @Test

@@ -28,6 +28,9 @@ public final class BlockRead {
 
     static final int MAX_CACHED_BLOCKS = CachedBytes.MOST / Blocks.SIZE;
 
+    /** The longest blocking read. Each needs a temporary copy. */
+    private static final int MAX_PIECE_BYTES = 256 << 10;
+
     /** A run of {@code count} blocks, from block {@code first}, that is contiguous in the log. */
     record Piece(int first, int count, long at, int length) {
         long end() {
@@ -43,8 +46,8 @@ public final class BlockRead {
     private byte @Nullable [] bytes;
     private final boolean[] bad;
 
-    /** For the first block of each run, whether the run needs no further read. */
-    private final boolean[] fetched;
+    /** The blocks that have yet to be read. */
+    private final boolean[] missing;
 
     /** Creates a read of {@code count} blocks. Blocks that are not added read as zeros. */
     public BlockRead(ByteSource log, int count) {
@@ -55,7 +58,7 @@ public final class BlockRead {
         this.lengths = new int[count];
         Arrays.fill(checksums, Checksum.ZERO_BLOCK);
         this.bad = new boolean[count];
-        this.fetched = new boolean[count];
+        this.missing = new boolean[count];
     }
 
     /**
@@ -74,6 +77,7 @@ public final class BlockRead {
             at[i] = offset;
             checksums[i] = version.checksum();
             lengths[i] = version.storedBytes();
+            missing[i] = true;
         }
     }
 
@@ -92,105 +96,76 @@ public final class BlockRead {
         return at.length <= MAX_CACHED_BLOCKS;
     }
 
-    /** Reads and verifies the blocks not yet fetched, with one read for each contiguous run. */
-    public void run() throws IOException {
-        int n;
-        for (int i = 0; i < at.length; i += n) {
-            n = contiguousBlocks(i);
-            if (at[i] != 0 && !fetched[i]) {
-                read(i, n);
-            }
-        }
-    }
-
-    /** Returns the length of the run of blocks that are contiguous in the log. */
-    private int contiguousBlocks(int first) {
-        int n = 1;
-        while (at[first] != 0
-                && first + n < at.length
-                && at[first + n] == at[first + n - 1] + lengths[first + n - 1]) {
-            n++;
-        }
-        return n;
-    }
-
-    /** Returns the length of a run in the log. */
-    private int length(int first, int count) {
-        int last = first + count - 1;
-        return (int) (at[last] - at[first]) + lengths[last];
-    }
-
-    private boolean hasCompressed(int first, int count) {
-        return length(first, count) < count << Blocks.SHIFT;
-    }
-
-    /**
-     * Decodes block {@code i} into the result, from the bytes of a run that starts with block
-     * {@code first}. Returns whether it is valid.
-     */
-    private boolean decode(int i, byte[] run, int first) {
-        return BlockCodec.decode(
-                run,
-                (int) (at[i] - at[first]),
-                lengths[i],
-                checksums[i],
-                bytes(),
-                i << Blocks.SHIFT);
-    }
-
-    /** Returns a new list of the pieces that have not been fetched. */
-    List<Piece> missingPieces() {
+    /** Returns a new list of the pieces that have yet to be read, none longer than this. */
+    List<Piece> missingPieces(int maxBytes) {
         List<Piece> pieces = new ArrayList<>();
-        int n;
-        for (int i = 0; i < at.length; i += n) {
-            n = contiguousBlocks(i);
-            if (at[i] != 0 && !fetched[i]) {
-                pieces.add(new Piece(i, n, at[i], length(i, n)));
+        for (int i = 0; i < at.length; i++) {
+            if (missing[i]) {
+                int first = i;
+                while (continues(i) && end(i + 1) - at[first] <= maxBytes) {
+                    i++;
+                }
+                pieces.add(new Piece(first, i + 1 - first, at[first], (int) (end(i) - at[first])));
             }
         }
         return pieces;
     }
 
-    /** Reads and verifies a piece if it is short and cached, and returns whether it was. */
-    boolean takeCached(CachedBytes cache, Piece piece) {
-        return piece.count <= MAX_CACHED_BLOCKS
-                && cache.read(piece.length, piece.at, sink(piece.first, piece.count));
+    private long end(int i) {
+        return at[i] + lengths[i];
     }
 
-    /** Copies a piece from {@code source}. It counts as fetched only if all checksums match. */
-    void takeIfValid(Piece piece, MemorySegment source, long offset) {
-        if (hasCompressed(piece.first, piece.count)) {
-            byte[] run = source.asSlice(offset, piece.length).toArray(ValueLayout.JAVA_BYTE);
-            fetched[piece.first] =
-                    IntStream.range(piece.first, piece.first + piece.count)
-                            .allMatch(i -> decode(i, run, piece.first));
-            return;
-        }
-        byte[] bytes = bytes();
-        MemorySegment.copy(
-                source,
-                ValueLayout.JAVA_BYTE,
-                offset,
-                bytes,
-                piece.first << Blocks.SHIFT,
-                piece.count << Blocks.SHIFT);
-        for (int i = piece.first; i < piece.first + piece.count; i++) {
-            if (Checksum.ofBlock(bytes, i << Blocks.SHIFT) != checksums[i]) {
-                return;
-            }
-        }
-        fetched[piece.first] = true;
+    /** Returns whether the next block is missing, and follows this one in the log. */
+    private boolean continues(int i) {
+        return i + 1 < at.length && missing[i + 1] && at[i + 1] == end(i);
+    }
+
+    /** Returns whether every block has been read, whether or not it was valid. */
+    boolean isComplete() {
+        return !any(missing);
     }
 
     /**
-     * Reads and verifies the blocks of a short read from the page cache. Returns false if any is
-     * not cached.
+     * Takes a piece from a direct read. Blocks that fail verification stay missing, because only a
+     * read through the page cache can declare a block bad.
      */
+    void takeIfValid(Piece piece, MemorySegment source, long offset) {
+        for (int i = piece.first; i < piece.first + piece.count; i++) {
+            missing[i] = !decode(i, source, offset + at[i] - piece.at);
+        }
+    }
+
+    /** Takes the blocks that end within {@code length} bytes; returns the first that does not. */
+    private int take(Piece piece, byte[] source, int length) {
+        MemorySegment segment = MemorySegment.ofArray(source);
+        int i = piece.first;
+        for (; i < piece.first + piece.count && end(i) - piece.at <= length; i++) {
+            bad[i] = !decode(i, segment, at[i] - piece.at);
+            missing[i] = false; // last, because an allocation above may fail
+        }
+        return i;
+    }
+
+    /** Copies or decompresses block {@code i} into the result, and returns whether it is valid. */
+    private boolean decode(int i, MemorySegment source, long offset) {
+        int to = i << Blocks.SHIFT;
+        if (lengths[i] < Blocks.SIZE) {
+            byte[] stored = source.asSlice(offset, lengths[i]).toArray(ValueLayout.JAVA_BYTE);
+            return BlockCodec.decode(stored, 0, lengths[i], checksums[i], bytes(), to);
+        }
+        MemorySegment.copy(source, ValueLayout.JAVA_BYTE, offset, bytes(), to, Blocks.SIZE);
+        return Checksum.ofBlock(bytes(), to) == checksums[i];
+    }
+
+    /** Reads and verifies a piece if it is cached, and returns whether it was. */
+    boolean takeCached(CachedBytes cache, Piece piece) {
+        return cache.read(piece.length, piece.at, found -> take(piece, found, piece.length));
+    }
+
+    /** Takes pieces from the page cache. Returns false at the first that is not cached. */
     boolean runCached(CachedBytes cache) {
-        int n;
-        for (int i = 0; i < at.length; i += n) {
-            n = contiguousBlocks(i);
-            if (at[i] != 0 && !cache.read(length(i, n), at[i], sink(i, n))) {
+        for (Piece piece : missingPieces(CachedBytes.MOST)) {
+            if (!takeCached(cache, piece)) {
                 return false;
             }
         }
@@ -198,24 +173,23 @@ public final class BlockRead {
     }
 
     /**
-     * Like {@link #runCached}, but starts fetching all blocks that are not cached, so that the disk
-     * reads them concurrently. Long contiguous ranges are left to the kernel's readahead.
+     * Like {@link #runCached}, but starts fetching all pieces that are not cached, so that the disk
+     * reads them concurrently.
      */
     boolean fetch(CachedBytes cache) {
-        boolean there = true;
-        int n;
-        for (int i = 0; i < at.length; i += n) {
-            n = contiguousBlocks(i);
-            there &= fetch(cache, i, n);
-        }
-        return there;
+        missingPieces(CachedBytes.MOST).forEach(piece -> fetch(cache, piece));
+        return isComplete();
     }
 
-    private boolean fetch(CachedBytes cache, int first, int count) {
-        return at[first] == 0
-                || fetched[first]
-                || (count <= MAX_CACHED_BLOCKS
-                        && cache.fetch(length(first, count), at[first], sink(first, count)));
+    private boolean fetch(CachedBytes cache, Piece piece) {
+        return cache.fetch(piece.length, piece.at, found -> take(piece, found, piece.length));
+    }
+
+    /** Reads and verifies the missing blocks, one piece after another. */
+    public void run() throws IOException {
+        for (Piece piece : missingPieces(MAX_PIECE_BYTES)) {
+            read(piece);
+        }
     }
 
     /**
@@ -223,80 +197,24 @@ public final class BlockRead {
      * taken from the page cache, so that only real waits count towards the disk's latency.
      */
     public void runConcurrently(CachedBytes cache) throws IOException {
-        if (fetch(cache)) {
-            return;
-        }
-        int n;
-        for (int i = 0; i < at.length; i += n) {
-            n = contiguousBlocks(i);
-            if (!fetch(cache, i, n)) {
-                read(i, n);
+        boolean _ = fetch(cache);
+        for (Piece piece : missingPieces(CachedBytes.MOST)) {
+            if (!fetch(cache, piece)) {
+                read(piece);
             }
         }
     }
 
-    /**
-     * Returns a sink that verifies blocks and copies them into the result. It verifies before
-     * copying, while the data is in the CPU cache. If the whole read is contiguous, it uses {@code
-     * Arrays.copyOf}, which avoids zeroing the new array. Each of these two measures saves a
-     * significant part of the cost of a cached read.
-     */
-    private CachedBytes.Sink sink(int first, int count) {
-        if (hasCompressed(first, count)) {
-            return found -> {
-                for (int i = first; i < first + count; i++) {
-                    bad[i] = !decode(i, found, first);
-                }
-                fetched[first] = true;
-            };
-        }
-        return found -> {
-            for (int i = 0; i < count; i++) {
-                bad[first + i] = Checksum.ofBlock(found, i << Blocks.SHIFT) != checksums[first + i];
-            }
-            if (count == at.length) {
-                bytes = Arrays.copyOf(found, count << Blocks.SHIFT);
-            } else {
-                System.arraycopy(found, 0, bytes(), first << Blocks.SHIFT, count << Blocks.SHIFT);
-            }
-            fetched[first] = true; // last, because the allocation above may fail
-        };
-    }
-
-    private void read(int first, int count) throws IOException {
-        if (hasCompressed(first, count)) {
-            readCompressed(first, first + count);
-        } else {
-            readPlain(first, count);
-        }
-    }
-
-    private void readCompressed(int first, int end) throws IOException {
-        for (int i = first; i < end; ) {
-            int from = i;
-            byte[] run = new byte[length(from, end - from)];
-            long readTo = at[from] + log.read(ByteBuffer.wrap(run), at[from]);
-            for (; i < end && at[i] + lengths[i] <= readTo; i++) {
-                bad[i] = !decode(i, run, from);
-            }
+    /** Skips an unreadable block, because later ones may be good. */
+    private void read(Piece whole) throws IOException {
+        byte[] buffer = new byte[whole.length];
+        int end = whole.first + whole.count;
+        for (int i = whole.first; i < end; i++) {
+            Piece rest = new Piece(i, end - i, at[i], (int) (whole.end() - at[i]));
+            i = take(rest, buffer, log.read(ByteBuffer.wrap(buffer, 0, rest.length), rest.at));
             if (i < end) {
-                bad[i++] = true;
-            }
-        }
-    }
-
-    private void readPlain(int first, int count) throws IOException {
-        byte[] bytes = bytes();
-        int i = first;
-        int end = first + count;
-        while (i < end) {
-            int from = i << Blocks.SHIFT;
-            int n = log.read(ByteBuffer.wrap(bytes, from, (end << Blocks.SHIFT) - from), at[i]);
-            for (int whole = n >>> Blocks.SHIFT; whole > 0; whole--, i++) {
-                bad[i] = Checksum.ofBlock(bytes, i << Blocks.SHIFT) != checksums[i];
-            }
-            if (i < end) {
-                bad[i++] = true; // skip the unreadable block; later ones may be good
+                bad[i] = true;
+                missing[i] = false;
             }
         }
     }
@@ -308,12 +226,16 @@ public final class BlockRead {
 
     /** Returns whether no block is lost or has failed verification. */
     boolean allValid() {
-        for (boolean one : bad) {
-            if (one) {
-                return false;
+        return !any(bad);
+    }
+
+    private static boolean any(boolean[] flags) {
+        for (boolean flag : flags) {
+            if (flag) {
+                return true;
             }
         }
-        return true;
+        return false;
     }
 
     /** Returns the indexes of the blocks that are lost or have failed verification. */

@@ -11,10 +11,10 @@ import java.util.Arrays;
  */
 final class CacheAdmission {
     /** One of this many reads is always admitted, so that an empty cache gets its first hits. */
-    static final int SAMPLE_INTERVAL = 16;
+    static final int SAMPLE_INTERVAL = 64;
 
-    /** From a hit ratio of a third, this admits every read. */
-    private static final int ADMISSIONS_PER_HIT = 2;
+    /** From a hit ratio of a quarter, this admits every read. */
+    private static final int ADMISSIONS_PER_HIT = 3;
 
     private static final int MAX_CREDIT = 64;
     private static final int REMEMBERED = 1024;
@@ -44,11 +44,16 @@ final class CacheAdmission {
         long last = (range.at() + range.length()) >> Blocks.SHIFT;
         boolean known = has(last) || has(first) || has(first - 1);
         recent[Math.floorMod(last, REMEMBERED)] = last;
+        return admits() || known;
+    }
+
+    /** Admits a sample of the reads, and more after hits. */
+    boolean admits() {
         if (credit > 0) {
             credit--;
             return true;
         }
-        return known || ++reads % SAMPLE_INTERVAL == 0;
+        return ++reads % SAMPLE_INTERVAL == 0;
     }
 
     private boolean has(long page) {

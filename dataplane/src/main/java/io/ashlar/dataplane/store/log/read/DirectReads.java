@@ -2,10 +2,13 @@ package io.ashlar.dataplane.store.log.read;
 
 import io.ashlar.dataplane.store.ReadLoop;
 import io.ashlar.dataplane.store.file.AsyncReader;
+import io.ashlar.dataplane.store.file.BatchReader;
+import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.DiskLatency;
 import io.ashlar.dataplane.store.log.state.LogRange;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,17 +17,90 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches short, uncached ranges of the log with direct I/O on the caller's event loop, which saves
- * two thread switches. Thread-safe.
+ * Reads the log with direct I/O, which takes a fraction of the CPU time of filling the page cache.
+ * Short reads run asynchronously on the caller's event loop, which saves two thread switches. Long
+ * reads block a read thread, so that their checksums and decompression do not delay the loop.
+ *
+ * <p>It only ever supplies verified blocks. Whatever it skips or cannot read remains for a read
+ * through the page cache. Thread-safe.
  */
-final class DirectReads {
+public final class DirectReads {
+
+    /** A long read in fewer separate places of the log may gain from readahead and caching. */
+    static final int MIN_SCATTERED = 4;
+
+    /** The number of pieces whose absence from the page cache is taken to hold for all. */
+    static final int SAMPLE = 8;
+
     private final Optional<AsyncReader> reader;
+    private final Optional<BatchReader> batches;
+    private final @Nullable CachedBytes cache;
     private final DiskLatency latency;
+    private final CacheAdmission longAdmission = new CacheAdmission();
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    DirectReads(Device device) {
+    public DirectReads(Device device) {
         this.reader = device.log.asyncReader();
+        this.batches = device.log.batchReader();
+        this.cache = device.cached;
         this.latency = device.readLatency;
+    }
+
+    /**
+     * Fetches what it can of a long read, blocking on the disk.
+     *
+     * @param alone whether no other long read keeps the disk busy, so that readahead helps
+     */
+    void fetch(BlockRead read, boolean alone) {
+        if (batches.isEmpty()) {
+            return;
+        }
+        boolean cached = cache != null && takeCached(read, cache);
+        List<ReadRange> places = ReadRange.of(read, Integer.MAX_VALUE);
+        if (cached) {
+            longAdmission.hit();
+        }
+        if (places.size() >= MIN_SCATTERED
+                || !(places.isEmpty() || cached || alone || longAdmission.admits())) {
+            fetch(batches.get(), ReadRange.of(read, BatchReader.MAX_RANGE_BYTES));
+        }
+    }
+
+    /** Takes the cached pieces if a sample finds any, and returns whether it did. */
+    private static boolean takeCached(BlockRead read, CachedBytes cache) {
+        List<BlockRead.Piece> pieces = read.missingPieces(CachedBytes.MOST);
+        for (int i = 0; i < pieces.size(); i += Math.ceilDiv(pieces.size(), SAMPLE)) {
+            if (read.takeCached(cache, pieces.get(i))) {
+                read.missingPieces(CachedBytes.MOST)
+                        .forEach(piece -> read.takeCached(cache, piece));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void fetch(BatchReader disk, List<ReadRange> ranges) {
+        disk.read(
+                ranges.stream().map(one -> new BatchReader.Range(one.at(), one.length())).toList(),
+                new BatchReader.Listener() {
+                    @Override
+                    public void batchEnded(int reads, long startNanos) {
+                        latency.batchEnded(reads, startNanos);
+                    }
+
+                    @Override
+                    public void received(int index, MemorySegment bytes) {
+                        ranges.get(index).take(bytes);
+                    }
+                });
+    }
+
+    /** Starts to fetch the missing blocks of a short read, like the next method. */
+    boolean fetch(ReadLoop loop, BlockRead read, Runnable then) {
+        List<ReadRange> ranges = ReadRange.of(read, AsyncReader.MAX_BYTES);
+        List<LogRange> places = new ArrayList<>(ranges.size());
+        ranges.forEach(range -> places.add(new LogRange(range.at(), range.length())));
+        return fetch(loop, places, (bytes, i) -> ranges.get(i).take(bytes), then);
     }
 
     /**
@@ -41,11 +117,6 @@ final class DirectReads {
             Runnable then) {
         if (reader.isEmpty()) {
             return false;
-        }
-        for (LogRange range : ranges) {
-            if (range.length() > AsyncReader.MAX_BYTES) {
-                return false;
-            }
         }
         Fetch fetch = new Fetch(ranges.size(), sink, then);
         inFlight.incrementAndGet();

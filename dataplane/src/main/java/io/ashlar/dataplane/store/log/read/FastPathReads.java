@@ -17,8 +17,6 @@ import io.ashlar.dataplane.store.log.state.PendingChanges;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -78,12 +76,13 @@ public final class FastPathReads implements AutoCloseable {
             LogTail tail,
             BooleanSupplier failed,
             DiskReads disk,
+            DirectReads direct,
             Fallback fallback) {
         this.device = device;
         this.tail = tail;
         this.failed = failed;
         this.disk = disk;
-        this.direct = new DirectReads(device);
+        this.direct = direct;
         this.mapPages = new MapPageReads(device, direct);
         this.fallback = fallback;
         this.cache = device.cached;
@@ -250,20 +249,14 @@ public final class FastPathReads implements AutoCloseable {
         }
 
         boolean fetchDirectly(ReadLoop loop) {
-            List<BlockRead.Piece> pieces = lookup.read.missingPieces();
-            List<LogRange> ranges = new ArrayList<>(pieces.size());
-            pieces.forEach(piece -> ranges.add(new LogRange(piece.at(), piece.length())));
-            return !admission.admits(ranges.getFirst())
-                    && direct.fetch(
-                            loop,
-                            ranges,
-                            (bytes, i) -> lookup.read.takeIfValid(pieces.get(i), bytes, 0),
-                            this::fetchedDirectly);
+            BlockRead.Piece first = lookup.read.missingPieces(CachedBytes.MOST).getFirst();
+            return !admission.admits(new LogRange(first.at(), first.length()))
+                    && direct.fetch(loop, lookup.read, this::fetchedDirectly);
         }
 
         /** Only a read through the page cache can declare a block bad. */
         private void fetchedDirectly() {
-            if (lookup.read.missingPieces().isEmpty()) {
+            if (lookup.read.isComplete()) {
                 answer();
             } else {
                 disk.add(this);

@@ -18,7 +18,7 @@ import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ObjIntConsumer;
@@ -35,20 +35,18 @@ public final class Reads {
     private final LogTail tail;
     private final IoTaskRunner ioTasks;
     private final KnownDamage known;
-    private final Optional<ScatteredReads> scattered;
+    private final DirectReads direct;
+    private final AtomicInteger longReads = new AtomicInteger();
 
     private volatile ObjIntConsumer<MirrorId> damageListener = (_, _) -> {};
     private boolean probing;
 
-    public Reads(Device device, LogTail tail, IoTaskRunner ioTasks) {
+    public Reads(Device device, LogTail tail, IoTaskRunner ioTasks, DirectReads direct) {
         this.device = device;
         this.tail = tail;
         this.ioTasks = ioTasks;
         this.known = new KnownDamage(device);
-        this.scattered =
-                device.log
-                        .batchReader()
-                        .map(disk -> new ScatteredReads(disk, device.cached, device.readLatency));
+        this.direct = direct;
     }
 
     public void blocks(MirrorState mirror, BlockRange range, Consumer<StoreAnswer> reply)
@@ -201,17 +199,27 @@ public final class Reads {
         /** Replies from the reading thread, which saves a handoff to the device thread. */
         @Override
         public void run() throws IOException {
-            if (!read.isShort()) {
-                scattered.ifPresent(direct -> direct.fetch(read));
-            }
-            if (device.cached == null || read.isShort()) {
+            if (read.isShort()) {
                 read.run();
             } else {
-                read.runConcurrently(device.cached);
+                runLong();
             }
             StoreAnswer found = answer.get();
             answered = true;
             reply.accept(found);
+        }
+
+        private void runLong() throws IOException {
+            try {
+                direct.fetch(read, longReads.getAndIncrement() == 0);
+                if (device.cached == null) {
+                    read.run();
+                } else {
+                    read.runConcurrently(device.cached);
+                }
+            } finally {
+                longReads.decrementAndGet();
+            }
         }
 
         @Override
