@@ -129,7 +129,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
             StoreRequest request,
             Consumer<StoreAnswer> reply,
             @Nullable ReadLoop loop) {
-        if (request instanceof StoreRequest.Read read && fastPath.take(mirror, read, reply, loop)) {
+        if (fastPath.take(mirror, request, reply, loop)) {
             return;
         }
         synchronized (gate) {

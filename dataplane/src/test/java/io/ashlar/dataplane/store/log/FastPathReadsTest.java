@@ -11,7 +11,15 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.id.KnownIds;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
@@ -28,6 +36,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +142,78 @@ final class FastPathReadsTest {
         assertEquals(payload(1, 3), answered());
         assertTrue(take(BLOCKS - 1, 1));
         assertEquals(Payload.zeros(1), answered());
+    }
+
+    private Cut snapshot(long id) {
+        seq++;
+        device.change(M1, seq, new Change.Snapshot(new SnapshotId(id)));
+        return new Cut(new SnapshotId(id), new Position(1, seq));
+    }
+
+    private static List<StoreRequest> dataAndStatus(Cut cut) {
+        BlockRange range = range(8, 8);
+        return List.of(
+                new StoreRequest.ReadAsOf(cut, range),
+                new StoreRequest.ListRuns(
+                        new RunQuery(range, Optional.of(cut), OptionalLong.empty())));
+    }
+
+    private void assertDeclined(Cut cut) {
+        dataAndStatus(cut).forEach(one -> assertFalse(quick.take(M1, one, answers::add, null)));
+    }
+
+    @Test
+    void answersForSnapshotsLikeTheDeviceThread() {
+        write(10, payload(1, 3));
+        device.change(M1, ++seq, new Change.Zero(range(12, 1), /* trim= */ true));
+        device.change(M1, ++seq, new Change.Zero(range(13, 1), /* trim= */ false));
+        Cut first = snapshot(1);
+        write(9, payload(2, 2));
+        Cut second = snapshot(2);
+        write(10, payload(3, 5));
+        for (Cut cut : List.of(first, second)) {
+            for (StoreRequest request : dataAndStatus(cut)) {
+                assertTrue(quick.take(M1, request, answers::add, null));
+                assertEquals(device.settle(M1, request), answers.getLast());
+            }
+        }
+        assertTrue(
+                quick.take(M1, new StoreRequest.ReadAsOf(first, range(10, 2)), answers::add, null));
+        assertEquals(payload(1, 3).slice(0, 2), answered());
+    }
+
+    @Test
+    void declinesASnapshotThatIsUnknownOrDeleted() {
+        write(10, payload(1, 3));
+        Cut cut = snapshot(1);
+        assertDeclined(new Cut(cut.snapshot(), new Position(2, cut.at().seq())));
+        device.done(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(2)));
+        assertDeclined(cut);
+    }
+
+    @Test
+    void declinesSnapshotsDuringAResync() {
+        write(10, payload(1, 3));
+        Cut cut = snapshot(1);
+        BlockSet stale = new BlockSet();
+        stale.add(range(10, 1));
+        device.done(
+                M1,
+                new StoreRequest.Append(
+                        new JournalRecord.ResyncStart(cut.at(), stale, List.of(cut))));
+        assertDeclined(cut);
+    }
+
+    @Test
+    void declinesAnOldVersionWhoseMapPageIsNotInMemory() {
+        write(10, payload(1, 3));
+        Cut cut = snapshot(1);
+        write(10, payload(2, 1));
+        for (int page = 1; page < 12; page++) {
+            write(page * 256L, payload(page, 1));
+        }
+        map().pageOf(10);
+        assertDeclined(cut);
     }
 
     @Test

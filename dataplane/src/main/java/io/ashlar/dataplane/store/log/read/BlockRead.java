@@ -88,7 +88,11 @@ public final class BlockRead {
 
     /** Returns the number of bytes to read from the log. */
     long dataBytes() {
-        return Arrays.stream(lengths).asLongStream().sum();
+        long bytes = 0;
+        for (int length : lengths) {
+            bytes += length;
+        }
+        return bytes;
     }
 
     /** Returns whether this read has at most {@link #MAX_CACHED_BLOCKS} blocks. */

@@ -1,32 +1,28 @@
 package io.ashlar.dataplane.store.log.read;
 
 import io.ashlar.common.block.BlockRange;
-import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.ReadLoop;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.CachedBytes;
-import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.FetchedPage;
 import io.ashlar.dataplane.store.log.state.LogRange;
-import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.PendingChanges;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
-import java.lang.invoke.VarHandle;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves short reads without the device thread. The submitting thread looks up the blocks and
- * answers from the page cache, or on a miss hands the read to {@link DirectReads} or {@link
- * DiskReads}. The submitting thread never waits for the disk or for the device thread. If any check
- * below fails, the read is repeated on the device thread.
+ * Serves short reads, also of snapshots, without the device thread. The submitting thread looks up
+ * the blocks and answers from the page cache, or on a miss hands the read to {@link DirectReads} or
+ * {@link DiskReads}. The submitting thread never waits for the disk or for the device thread. If
+ * any check below fails, the read is repeated on the device thread.
  *
  * <p>A read returns the data that the block map pointed to at some moment between request and
  * reply, for these reasons:
@@ -68,7 +64,7 @@ public final class FastPathReads implements AutoCloseable {
 
     /** Receives the reads that must be repeated on the device thread. */
     public interface Fallback {
-        void read(MirrorId mirror, StoreRequest.Read request, Consumer<StoreAnswer> reply);
+        void read(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply);
     }
 
     public FastPathReads(
@@ -89,50 +85,53 @@ public final class FastPathReads implements AutoCloseable {
     }
 
     /**
-     * Tries to serve a read. Returns false if the caller must submit it to the device thread.
+     * Tries to serve a request. Returns false if the caller must submit it to the device thread.
      * Thread-safe.
      *
      * @param loop the event loop of the caller, if that can read from the disk
      */
     public boolean take(
             MirrorId id,
-            StoreRequest.Read request,
+            StoreRequest request,
             Consumer<StoreAnswer> reply,
             @Nullable ReadLoop loop) {
-        return take(id, request, reply, loop, null);
+        ShortRead query = ShortRead.of(request);
+        return query != null && take(id, query, reply, loop, null);
     }
 
     private boolean take(
             MirrorId id,
-            StoreRequest.Read request,
+            ShortRead query,
             Consumer<StoreAnswer> reply,
             @Nullable ReadLoop loop,
             @Nullable FetchedPage fetched) {
         PendingChanges pending = device.pendingByMirror.known(id);
-        if (cache == null
-                || pending == null
-                || request.range().count() > BlockRead.MAX_CACHED_BLOCKS) {
+        if (cache == null || pending == null) {
             return false;
         }
         Lookup lookup;
         pending.enter();
         try {
-            MirrorState mirror = readableMirror(pending, request.range());
+            MirrorState mirror = readableMirror(pending, query.range());
             if (mirror == null) {
                 return false;
             }
-            lookup = lookup(pending, mirror, request.range(), fetched);
+            lookup = Lookup.of(device, mirror, query, fetched);
             if (lookup == null) {
                 return loop != null
                         && fetched == null
                         && mapPages.fetch(
                                 loop,
                                 mirror.map,
-                                request.range(),
-                                page -> resume(id, request, reply, loop, page));
+                                query.range(),
+                                page -> resume(id, query, reply, loop, page));
             }
-            if (!lookup.read.runCached(cache)) {
-                DiskRead miss = new DiskRead(id, request, lookup, reply);
+            // A dropped mirror loses its blocks before the drop is answered.
+            if (pending.mirror() != mirror || maybeUnwritten(lookup.read())) {
+                return false;
+            }
+            if (!query.statusOnly() && !lookup.read().runCached(cache)) {
+                DiskRead miss = new DiskRead(id, query.request(), lookup, reply);
                 if (loop == null || !miss.fetchDirectly(loop)) {
                     disk.add(miss);
                 }
@@ -146,19 +145,21 @@ public final class FastPathReads implements AutoCloseable {
         if (!lookup.isValid()) {
             return false;
         }
-        admission.hit();
+        if (!query.statusOnly() && lookup.read().dataBytes() > 0) {
+            admission.hit();
+        }
         reply.accept(lookup.answer()); // after leave(): the reply may close the device
         return true;
     }
 
     private void resume(
             MirrorId id,
-            StoreRequest.Read request,
+            ShortRead query,
             Consumer<StoreAnswer> reply,
             ReadLoop loop,
             Optional<FetchedPage> page) {
-        if (page.isEmpty() || !take(id, request, reply, loop, page.get())) {
-            fallback.read(id, request, reply);
+        if (page.isEmpty() || !take(id, query, reply, loop, page.get())) {
+            fallback.read(id, query.request(), reply);
         }
     }
 
@@ -170,78 +171,25 @@ public final class FastPathReads implements AutoCloseable {
         return mirror != null && mirror.contains(range) ? mirror : null;
     }
 
-    private @Nullable Lookup lookup(
-            PendingChanges pending,
-            MirrorState mirror,
-            BlockRange range,
-            @Nullable FetchedPage fetched) {
-        BlockRead read = new BlockRead(device.readable, range.count());
-        long[] generations = new long[range.count()];
-        long stamp = device.stamp.beginRead();
-        for (int i = 0; i < range.count(); i++) {
-            long block = range.first() + i;
-            Optional<MapPage> page = mirror.map.peek(block);
-            if (page.isEmpty() && fetched != null) {
-                page = fetched.peek(mirror.map);
-            }
-            if (page.isEmpty()) {
-                return null;
-            }
-            read.add(i, page.get(), BlockMap.indexOf(block));
-            generations[i] = device.segments.generationAt(read.locations()[i]);
-        }
-        if (!read.allValid() || !device.stamp.validate(stamp) || pending.mirror() != mirror) {
-            return null; // a dropped mirror loses its blocks before the drop is answered
-        }
+    private boolean maybeUnwritten(BlockRead read) {
         for (long at : read.locations()) {
             if (at != 0 && tail.maybeUnwritten(at)) {
-                return null;
+                return true;
             }
         }
-        return new Lookup(read, generations);
-    }
-
-    /** The result of a map lookup, with the generation of each block's segment at that time. */
-    private final class Lookup {
-
-        private final BlockRead read;
-        private final long[] generations;
-
-        Lookup(BlockRead read, long[] generations) {
-            this.read = read;
-            this.generations = generations;
-        }
-
-        /** Returns whether the data read since the lookup is valid. */
-        boolean isValid() {
-            VarHandle.loadLoadFence();
-            for (int i = 0; i < generations.length; i++) {
-                if (device.segments.generationAt(read.locations()[i]) != generations[i]) {
-                    return false;
-                }
-            }
-            return read.allValid();
-        }
-
-        StoreAnswer answer() {
-            return new StoreAnswer.Blocks(new Payload(read.bytes(), read.checksums()));
-        }
+        return false;
     }
 
     /** A read that missed the page cache. */
     private final class DiskRead implements DiskReads.Read {
 
         private final MirrorId id;
-        private final StoreRequest.Read request;
+        private final StoreRequest request;
         private final Lookup lookup;
         private final Consumer<StoreAnswer> reply;
         private boolean readable = true;
 
-        DiskRead(
-                MirrorId id,
-                StoreRequest.Read request,
-                Lookup lookup,
-                Consumer<StoreAnswer> reply) {
+        DiskRead(MirrorId id, StoreRequest request, Lookup lookup, Consumer<StoreAnswer> reply) {
             this.id = id;
             this.request = request;
             this.lookup = lookup;
@@ -249,14 +197,14 @@ public final class FastPathReads implements AutoCloseable {
         }
 
         boolean fetchDirectly(ReadLoop loop) {
-            BlockRead.Piece first = lookup.read.missingPieces(CachedBytes.MOST).getFirst();
+            BlockRead.Piece first = lookup.read().missingPieces(CachedBytes.MOST).getFirst();
             return !admission.admits(new LogRange(first.at(), first.length()))
-                    && direct.fetch(loop, lookup.read, this::fetchedDirectly);
+                    && direct.fetch(loop, lookup.read(), this::fetchedDirectly);
         }
 
         /** Only a read through the page cache can declare a block bad. */
         private void fetchedDirectly() {
-            if (lookup.read.isComplete()) {
+            if (lookup.read().isComplete()) {
                 answer();
             } else {
                 disk.add(this);
@@ -265,14 +213,14 @@ public final class FastPathReads implements AutoCloseable {
 
         @Override
         public boolean begin() {
-            return cache != null && lookup.read.fetch(cache);
+            return cache != null && lookup.read().fetch(cache);
         }
 
         @Override
         public void finish() {
             readable = false;
             try {
-                lookup.read.run();
+                lookup.read().run();
                 readable = true;
             } catch (IOException e) {
                 // The device thread repeats the read, and reports any error.

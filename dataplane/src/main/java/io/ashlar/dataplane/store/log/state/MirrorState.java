@@ -82,6 +82,7 @@ public final class MirrorState {
         }
         map.restore(image);
         versions.restore(image.versions());
+        versions.publish(stale.isEmpty());
         for (int layer = 0; layer < image.runs().size(); layer++) {
             versions.maps().get(layer).runs(image.runs().get(layer));
         }

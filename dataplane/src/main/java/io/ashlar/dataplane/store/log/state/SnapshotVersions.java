@@ -16,8 +16,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * as the largest number of old versions of any one block. Exactly one map points to each live block
  * in the log.
  *
- * <p>Runs on the device thread.
+ * <p>Runs on the device thread, except for {@link #isReadable} and {@link #peekAsOf}.
  */
 public final class SnapshotVersions {
 
@@ -61,9 +63,12 @@ public final class SnapshotVersions {
     private final Device device;
     private final BlockMap head;
     private final List<BlockMap> maps = new ArrayList<>();
-    private final List<BlockMap> layers = new ArrayList<>();
+    private final List<BlockMap> layers = new CopyOnWriteArrayList<>();
     private final VersionCounts counts = new VersionCounts();
     private List<Cut> cuts = List.of();
+
+    /** The snapshots of which the maps hold every version. */
+    private volatile List<Cut> readable = List.of();
 
     /** The seqs of the snapshot points, sorted. */
     private long[] snapshotSeqs = {};
@@ -99,6 +104,22 @@ public final class SnapshotVersions {
     /** Returns the snapshot points in order of position. */
     public List<Cut> cuts() {
         return cuts;
+    }
+
+    /** Shows the snapshots to other threads, or hides them while a resync replaces versions. */
+    public void publish(boolean complete) {
+        List<Cut> now = complete ? cuts : List.of();
+        if (!now.equals(readable)) {
+            readable = now;
+        }
+    }
+
+    /**
+     * Returns whether {@link #peekAsOf} is valid for a snapshot. Any thread may call both, within
+     * one read of the {@link MapSeqLock}.
+     */
+    public boolean isReadable(Cut cut) {
+        return readable.contains(cut);
     }
 
     /**
@@ -328,6 +349,15 @@ public final class SnapshotVersions {
 
     /** Like {@link #asOf(long, long)}, for a caller that already has the block's head page. */
     public MapPage asOf(MapPage now, long block, long seq) {
+        return Objects.requireNonNull(asOf(now, block, seq, /* mayLoad= */ true));
+    }
+
+    /** Like {@link #asOf(MapPage, long, long)}, but null if that needs I/O. */
+    public @Nullable MapPage peekAsOf(MapPage now, long block, long seq) {
+        return asOf(now, block, seq, /* mayLoad= */ false);
+    }
+
+    private @Nullable MapPage asOf(MapPage now, long block, long seq, boolean mayLoad) {
         int index = BlockMap.indexOf(block);
         if (now.seq(index) <= seq || now.unsure(index)) {
             return now;
@@ -335,8 +365,10 @@ public final class SnapshotVersions {
         MapPage found = head.empty();
         MapPage unsure = head.empty();
         for (BlockMap layer : layers) {
-            MapPage page = layer.pageOf(block);
-            if (page.unsure(index)) {
+            MapPage page = mayLoad ? layer.pageOf(block) : layer.peek(block).orElse(null);
+            if (page == null) {
+                return null;
+            } else if (page.unsure(index)) {
                 unsure = page.seq(index) > unsure.seq(index) ? page : unsure;
             } else if (page.seq(index) <= seq && page.seq(index) > found.seq(index)) {
                 found = page;

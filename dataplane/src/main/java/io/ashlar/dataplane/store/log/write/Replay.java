@@ -9,6 +9,7 @@ import io.ashlar.dataplane.store.log.format.BlockEntry;
 import io.ashlar.dataplane.store.log.format.LogRecord;
 import io.ashlar.dataplane.store.log.format.MapRuns;
 import io.ashlar.dataplane.store.log.format.RecordFrame;
+import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.format.SnapshotPointsBody;
 import io.ashlar.dataplane.store.log.format.StaleBody;
 import io.ashlar.dataplane.store.log.state.BlockMap;
@@ -29,6 +30,9 @@ public final class Replay {
     /** Applies a record of this mirror that starts at log offset {@code at}. */
     public static void apply(MirrorState mirror, LogRecord record, long at) {
         long payloadAt = at + RecordFrame.payloadOffset(record.body().length);
+        if (record.type() == RecordType.COPY || record.type() == RecordType.COPY_ZEROS) {
+            mirror.versions.publish(false);
+        }
         switch (record.type()) {
             case WRITE -> write(mirror, record, at, payloadAt);
             case ZERO -> zero(mirror, record, at);
@@ -47,6 +51,7 @@ public final class Replay {
                     mirror.versions.retainOnly(
                             SnapshotPointsBody.decode(record.fields(), record.blocks()), 0);
         }
+        mirror.versions.publish(mirror.stale.isEmpty());
     }
 
     private static void write(MirrorState mirror, LogRecord record, long at, long payloadAt) {
