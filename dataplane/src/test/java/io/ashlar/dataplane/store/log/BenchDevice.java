@@ -135,6 +135,10 @@ final class BenchDevice implements DeviceClient, IoTaskRunner {
         return heldBackground;
     }
 
+    boolean busy() {
+        return core.busy();
+    }
+
     /** Returns whether requests are waiting for space. */
     boolean parked() {
         return core.parked();

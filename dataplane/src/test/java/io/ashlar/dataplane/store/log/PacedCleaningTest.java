@@ -11,6 +11,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import java.io.IOException;
 import java.util.LongSummaryStatistics;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,7 +107,7 @@ class PacedCleaningTest {
     }
 
     @Test
-    void theCleanerWaitsForASlowReadUntilSpaceIsVeryShort() {
+    void theCleanerWaitsForASlowReadUntilItFallsBehind() {
         fill(80);
         overwrite(blocks);
         device.holdBackgroundTasks();
@@ -119,5 +120,43 @@ class PacedCleaningTest {
             disk.forget();
         }
         assertEquals(1, device.heldBackgroundTasks());
+    }
+
+    /** Reads in advance never arrive, and a sync takes as long as a segment of writes. */
+    @ParameterizedTest
+    @ValueSource(ints = {83, 96})
+    void aSlowDiskMakesNoWriteWaitForSpace(int percent) {
+        fill(percent);
+        overwrite(2 * blocks);
+        device.holdBackgroundTasks();
+        long most = 0;
+        for (int i = 0; i < blocks; i++) {
+            long before = device.cleanedBytes();
+            device.done(Samples.M1, write(random.nextInt(blocks)));
+            most = Math.max(most, device.cleanedBytes() - before);
+            if (i % (SEGMENT_BLOCKS / 4) == 0) {
+                device.sync();
+                disk.forget();
+            }
+        }
+        assertTrue(most <= SEGMENT / 2, "one write waited for " + most + " bytes of cleaning");
+    }
+
+    @Test
+    void writesGetTheLastFreeSegmentsWhileACheckpointWaitsForTheDisk() {
+        fill(96);
+        overwrite(2 * blocks);
+        while (!device.parked()) {
+            device.ask(Samples.M1, write(random.nextInt(blocks)));
+            device.flush();
+        }
+        long cleaned = device.cleanedBytes();
+        IntStream.range(0, 100).forEach(_ -> device.flush());
+        assertEquals(cleaned, device.cleanedBytes());
+        assertFalse(device.busy(), "the device polls for the checkpoint");
+
+        device.sync();
+        device.sync();
+        overwrite(blocks);
     }
 }

@@ -196,7 +196,8 @@ public final class Cleaner {
         return step(budget, distance, /* mayBlock= */ false);
     }
 
-    private long step(long budget, long distance, boolean mayBlock) throws IOException {
+    /** Like {@link #stepWithoutBlocking}, but may wait for the disk instead of stopping. */
+    long step(long budget, long distance, boolean mayBlock) throws IOException {
         long left = budget;
         long passed = 0;
         while (left > 0 && passed < distance && victim.isPresent()) {

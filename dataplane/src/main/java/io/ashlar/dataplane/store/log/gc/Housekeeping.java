@@ -38,6 +38,9 @@ public final class Housekeeping {
     /** An early checkpoint may store at most 1/64 of the bytes written since the last one. */
     private static final int MAX_COST_DIVISOR = 64;
 
+    /** Beyond this shortage, space would be very short before a checkpoint is worth starting. */
+    private static final double MAX_SHORTAGE = 2;
+
     /** The cleaner stops after this many passes over the device without a new record. */
     private static final int MAX_PASSES = 2;
 
@@ -63,6 +66,7 @@ public final class Housekeeping {
 
     private long progressAtCheckpoint;
     private long vacatedAtCheckpoint;
+    private int emptiedAtCheckpoint;
 
     public Housekeeping(
             Device device,
@@ -153,13 +157,28 @@ public final class Housekeeping {
         return !device.dropped.isEmpty()
                 || prunes()
                 || checkpoint.storing()
-                || (cleaner.active() && space.isVeryShort())
+                || (cleaner.active() && space.isVeryShort() && !yieldsToWrites())
                 || cleans()
                 || compacts();
     }
 
     private boolean cleans() {
-        return debt.isDue() && !cleaner.awaitsRead();
+        return debt.isDue() && (!cleaner.awaitsRead() || isBehind()) && !yieldsToWrites();
+    }
+
+    /** Returns whether paced cleaning must block on its reads, or the clients would outrun it. */
+    private boolean isBehind() {
+        return space.shortage(emptied()) >= MAX_SHORTAGE;
+    }
+
+    /**
+     * Returns whether the last free segments are left to the writes, because the running checkpoint
+     * is about to free enough. More cleaning would fill them, and slow the checkpoint's sync.
+     */
+    private boolean yieldsToWrites() {
+        return checkpoint.running()
+                && space.isVeryShort()
+                && emptiedAtCheckpoint >= space.emptiedBeforeCheckpoint();
     }
 
     private boolean compacts() {
@@ -249,7 +268,9 @@ public final class Housekeeping {
     }
 
     private void clean(boolean needed) throws IOException {
-
+        if (yieldsToWrites()) {
+            return;
+        }
         if (needed || space.isVeryShort()) {
             debt.cancel();
             gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : space.worthCleaningUtilization());
@@ -263,7 +284,7 @@ public final class Housekeeping {
     private void payDebt() throws IOException {
         if (cleaner.active() || pick(space.worthCleaningUtilization())) {
             double utilization = cleaner.victimUtilization();
-            long passed = cleaner.stepWithoutBlocking(budget(), debt.victimBytes(utilization));
+            long passed = cleaner.step(budget(), debt.victimBytes(utilization), isBehind());
             debt.cleaned(passed, utilization);
         } else {
             debt.cancel();
@@ -307,6 +328,7 @@ public final class Housekeeping {
         logBytes = 0;
         progressAtCheckpoint = progress();
         vacatedAtCheckpoint = device.segments.vacated();
+        emptiedAtCheckpoint = emptied();
         checkpoint.begin();
     }
 }
