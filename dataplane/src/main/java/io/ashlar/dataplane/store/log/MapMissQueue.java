@@ -100,6 +100,16 @@ final class MapMissQueue {
     }
 
     private List<LogRange> uncachedPages(QueuedRequest request) {
+        if (request.request()
+                instanceof
+                StoreRequest.Append(JournalRecord.Write(_, Change.Data(BlockRange range, _), _))) {
+            return collect(
+                    request,
+                    (map, page) ->
+                            map.locationsSuffice(page, range.count())
+                                    ? List.of()
+                                    : map.uncachedRanges(page));
+        }
         return collect(request, BlockMap::uncachedRanges);
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
  * @param number the block's number in the mirror
  * @param offset the offset of its stored form from the start of the payload
  */
-public record PayloadBlock(long number, int checksum, int offset, int length) {
+public record PayloadBlock(long number, long seq, int checksum, int offset, int length) {
 
     /** Returns a record's blocks in payload order; none for a record without block data. */
     public static List<PayloadBlock> of(LogRecord record) {
@@ -29,7 +29,11 @@ public record PayloadBlock(long number, int checksum, int offset, int length) {
         for (int i = 0; i < checksums.length; i++) {
             blocks.add(
                     new PayloadBlock(
-                            record.first() + i, checksums[i], i << Blocks.SHIFT, Blocks.SIZE));
+                            record.first() + i,
+                            record.position().seq(),
+                            checksums[i],
+                            i << Blocks.SHIFT,
+                            Blocks.SIZE));
         }
         return blocks;
     }
@@ -44,6 +48,7 @@ public record PayloadBlock(long number, int checksum, int offset, int length) {
                 blocks.add(
                         new PayloadBlock(
                                 record.first() * Blocks.PER_PAGE + entry.index(),
+                                entry.seq(),
                                 entry.checksum(),
                                 offset,
                                 entry.storedBytes()));

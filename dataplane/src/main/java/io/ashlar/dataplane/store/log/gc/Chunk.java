@@ -32,8 +32,16 @@ final class Chunk {
     /** Holds a record's header and a usual body. Payloads are not copied for parsing. */
     private static final int PARSED_BYTES = 512;
 
+    /** No record has this number. */
+    static final long OUT_OF_ORDER = -1;
+
+    /** Supplies the number that a chunk's first record should have, or {@link #OUT_OF_ORDER}. */
+    interface FirstNumber {
+        long read() throws IOException;
+    }
+
     /** The log offset of a chunk's first record, and the end and the salt of its segment. */
-    record Start(long at, long segmentEnd, long salt) {}
+    record Start(long at, long segmentEnd, long salt, FirstNumber number) {}
 
     /** A record at a log offset, with the length of the blocks in its payload. */
     record Entry(RecordFrame frame, long at, int blockBytes) {
@@ -43,8 +51,21 @@ final class Chunk {
         }
     }
 
-    /** A version of a mirror's block, live or dead, at a log offset. */
-    record Block(Owner owner, long number, long at, int length) {
+    /**
+     * A version of a mirror's block, live or dead, at a log offset.
+     *
+     * @param inOrder whether the records of the segment are numbered consecutively up to this one.
+     *     Otherwise a misdirected write may have replaced it, so that its seq and checksum are not
+     *     those of the version that a map locates here
+     */
+    record Block(
+            Owner owner,
+            long number,
+            long at,
+            int length,
+            long seq,
+            int checksum,
+            boolean inOrder) {
 
         int page() {
             return (int) (number / Blocks.PER_PAGE);
@@ -70,24 +91,29 @@ final class Chunk {
         SegmentReader reader =
                 new SegmentReader(buffer, start.segmentEnd(), start.salt(), PARSED_BYTES);
         long at = start.at();
+        long number = start.number().read();
         Optional<RecordFrame> frame = reader.record(at);
         while (frame.isPresent()
                 && records.size() < MAX_RECORDS
                 && (records.isEmpty()
                         || at + frame.get().recordBytes() <= start.at() + bytes.length)) {
-            add(frame.get(), at);
+            boolean inOrder = frame.get().number() == number;
+            add(frame.get(), at, inOrder);
+            number = inOrder ? number + 1 : OUT_OF_ORDER;
             at += frame.get().recordBytes();
             frame = reader.record(at);
         }
         blocks.sort(VOLUME_ORDER);
         buffer.fillTo(at);
+        long nextNumber = number;
         this.next =
                 frame.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(new Start(at, start.segmentEnd(), start.salt()));
+                        : Optional.of(
+                                new Start(at, start.segmentEnd(), start.salt(), () -> nextNumber));
     }
 
-    private void add(RecordFrame frame, long at) {
+    private void add(RecordFrame frame, long at, boolean inOrder) {
         long payloadAt = at + RecordFrame.payloadOffset(frame.bodyBytes());
         int blockBytes = 0;
         for (PayloadBlock block : PayloadBlock.of(frame.record())) {
@@ -96,7 +122,10 @@ final class Chunk {
                             frame.record().owner(),
                             block.number(),
                             payloadAt + block.offset(),
-                            block.length()));
+                            block.length(),
+                            block.seq(),
+                            block.checksum(),
+                            inOrder));
             blockBytes += block.length();
         }
         records.add(new Entry(frame, at, blockBytes));
@@ -111,9 +140,13 @@ final class Chunk {
         return buffer.array();
     }
 
-    /** Returns all blocks, in volume order. */
-    List<Block> blocks() {
-        return blocks;
+    /** Returns all blocks, grouped by map page. */
+    List<List<Block>> pages() {
+        List<List<Block>> pages = new ArrayList<>();
+        for (int from = 0; from < blocks.size(); from += pages.getLast().size()) {
+            pages.add(blocks.subList(from, endOfPage(from)));
+        }
+        return pages;
     }
 
     boolean hasRecords() {
@@ -131,11 +164,16 @@ final class Chunk {
     /** Takes the next blocks in volume order that belong to one map page. */
     List<Block> takePage() {
         int from = takenBlocks;
-        Block first = blocks.get(from);
-        while (hasBlocks() && blocks.get(takenBlocks).sharesPageWith(first)) {
-            takenBlocks++;
-        }
+        takenBlocks = endOfPage(from);
         return blocks.subList(from, takenBlocks);
+    }
+
+    private int endOfPage(int from) {
+        int end = from;
+        while (end < blocks.size() && blocks.get(end).sharesPageWith(blocks.get(from))) {
+            end++;
+        }
+        return end;
     }
 
     /**

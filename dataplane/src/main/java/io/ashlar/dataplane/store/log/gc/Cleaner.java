@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log.gc;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.log.format.SegmentHeader;
 import io.ashlar.dataplane.store.log.format.SegmentReader;
 import io.ashlar.dataplane.store.log.read.MapPrefetch;
 import io.ashlar.dataplane.store.log.state.Device;
@@ -8,6 +9,7 @@ import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.Appender;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -76,7 +78,25 @@ public final class Cleaner {
             this.generation = device.segments.generation(segment);
             this.utilization = device.segments.used(segment);
             this.reader = new SegmentReader(device.readable, end, salt);
-            this.next = Optional.of(new Chunk.Start(start + device.superblock.unit(), end, salt));
+            this.next =
+                    Optional.of(
+                            new Chunk.Start(
+                                    start + device.superblock.unit(),
+                                    end,
+                                    salt,
+                                    device.cache.locations().isEnabled()
+                                            ? () -> firstNumber(device, segment, salt)
+                                            : () -> Chunk.OUT_OF_ORDER));
+        }
+
+        /** Reads the segment's header. Any thread may call this. */
+        private static long firstNumber(Device device, int segment, long salt) throws IOException {
+            ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
+            device.readable.read(bytes, device.segments.start(segment));
+            return SegmentHeader.decode(bytes.clear(), device.superblock.device(), segment)
+                    .filter(header -> header.salt() == salt)
+                    .map(SegmentHeader::firstNumber)
+                    .orElse(Chunk.OUT_OF_ORDER);
         }
     }
 

@@ -11,6 +11,7 @@ import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.format.SegmentReader;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.LocationPage;
 import io.ashlar.dataplane.store.log.state.LogRange;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
@@ -147,11 +148,10 @@ final class Relocator {
         Relocation moved =
                 new Relocation(tail, appender, mirror, blocks.getFirst().page(), blocks.size());
         for (Chunk.Block block : blocks) {
-            MapPage page = mirror.versions.pagePointingTo(block.number(), block.at());
-            if (page == null) {
+            BlockEntry entry = liveEntry(mirror, block);
+            if (entry == null) {
                 continue;
             }
-            BlockEntry entry = page.entry(BlockMap.indexOf(block.number()));
             boolean whole = chunk.copy(block, data) && isIntact(entry);
             if (!whole) {
                 if (device.readable.read(ByteBuffer.wrap(data, 0, block.length()), block.at())
@@ -168,6 +168,23 @@ final class Relocator {
         return moved.finish();
     }
 
+    /** Returns the map entry that locates a block, or null if the block is dead. */
+    private static @Nullable BlockEntry liveEntry(MirrorState mirror, Chunk.Block block) {
+        int index = BlockMap.indexOf(block.number());
+        if (block.inOrder()
+                && mirror.map.cached(block.page()) instanceof LocationPage located
+                && located.at(index) == block.at()) {
+            return new BlockEntry(
+                    index,
+                    BlockEntry.DATA,
+                    block.checksum(),
+                    block.seq(),
+                    located.encodedBytes(index));
+        }
+        MapPage page = mirror.versions.pagePointingTo(block.number(), block.at());
+        return page == null ? null : page.entry(index);
+    }
+
     private boolean isIntact(BlockEntry entry) {
         return BlockCodec.isIntact(data, 0, entry.storedBytes(), entry.checksum());
     }
@@ -175,17 +192,26 @@ final class Relocator {
     /** Returns the parts of maps for which moving a chunk's blocks would wait for the disk. */
     List<LogRange> uncachedMaps(Chunk chunk) {
         List<LogRange> ranges = new ArrayList<>();
-        Chunk.Block previous = null;
-        for (Chunk.Block block : chunk.blocks()) {
-            MirrorState mirror =
-                    previous != null && previous.sharesPageWith(block)
-                            ? null
-                            : mirrorOf(block.owner());
-            if (mirror != null && block.page() < mirror.map.pages()) {
-                ranges.addAll(mirror.map.uncachedRanges(block.page()));
+        for (List<Chunk.Block> blocks : chunk.pages()) {
+            MirrorState mirror = mirrorOf(blocks.getFirst().owner());
+            int page = blocks.getFirst().page();
+            if (mirror != null && page < mirror.map.pages() && needsPage(mirror.map, blocks)) {
+                ranges.addAll(mirror.map.uncachedRanges(page));
             }
-            previous = block;
         }
         return ranges;
+    }
+
+    private static boolean needsPage(BlockMap map, List<Chunk.Block> blocks) {
+        if (!(map.cached(blocks.getFirst().page()) instanceof LocationPage located)) {
+            return true;
+        }
+        int live = 0;
+        boolean inOrder = true;
+        for (Chunk.Block block : blocks) {
+            live += located.at(BlockMap.indexOf(block.number())) == block.at() ? 1 : 0;
+            inOrder &= block.inOrder();
+        }
+        return live > 0 && !(inOrder && map.locationsSuffice(located.number(), live));
     }
 }

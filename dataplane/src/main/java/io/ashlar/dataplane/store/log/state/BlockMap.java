@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongUnaryOperator;
@@ -31,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The map is divided into pages of 256 blocks. A page whose blocks were never written takes no
  * memory, and nor does one in a {@link MapRuns zero run}. Pages that a checkpoint has stored are
- * loaded on demand, and can be evicted while they are clean. Only the device thread may use a map,
- * except for {@link #peek}.
+ * loaded on demand, and can be evicted while they are clean. An evicted page of current versions
+ * may stay in memory as a {@link LocationPage}. Only the device thread may use a map, except for
+ * {@link #peek} and {@link #locations}.
  */
 public final class BlockMap {
 
@@ -153,12 +155,28 @@ public final class BlockMap {
 
     /** Returns a page for reading, and loads it from the log if necessary. */
     public MapPage page(int number) {
-        MapPage page = pages.get(number);
-        if (page != null) {
-            return page.touch();
+        if (pages.get(number) instanceof MapPage page) {
+            page.touch();
+            return page;
         }
-        StoredPage stored = index.get(number);
+        StoredPage stored = toLoad(number);
         return stored == null ? implied(number) : keep(load(number, stored));
+    }
+
+    /** Returns what must be read to get a whole page, or null if there is nothing. */
+    private @Nullable StoredPage toLoad(int number) {
+        CachedPage page = pages.get(number);
+        StoredPage stored = page instanceof MapPage ? null : index.get(number);
+        return stored != null && page instanceof LocationPage located && located.hasChanges()
+                ? stored.withoutChanges()
+                : stored;
+    }
+
+    /** Adds the changes that are in memory to what {@link #toLoad} has named. */
+    private void addChanges(MapPage page) {
+        if (pages.get(page.number()) instanceof LocationPage located && located.hasChanges()) {
+            page.apply(located.changes());
+        }
     }
 
     /** Returns the entries of a page for which no map page exists. */
@@ -225,7 +243,7 @@ public final class BlockMap {
     }
 
     private List<LogRange> rangesToLoad(int number) {
-        StoredPage stored = pages.get(number) == null ? index.get(number) : null;
+        StoredPage stored = toLoad(number);
         return stored == null ? List.of() : stored.ranges();
     }
 
@@ -246,18 +264,42 @@ public final class BlockMap {
                 : ranges.stream().filter(range -> !range.isCached(pageCache)).toList();
     }
 
-    /** Returns a page if it is in memory. */
+    /** Returns a page if all of it is in memory. */
     public @Nullable MapPage loaded(int number) {
+        return pages.get(number) instanceof MapPage page ? page : null;
+    }
+
+    /**
+     * Returns a page if only its locations are in memory. Other threads must validate the result
+     * with {@link MapSeqLock}.
+     */
+    public @Nullable LocationPage locations(int number) {
+        if (pages.get(number) instanceof LocationPage page) {
+            page.touch();
+            return page;
+        }
+        return null;
+    }
+
+    /** Returns a page if it is in memory in either form. */
+    public @Nullable CachedPage cached(int number) {
         return pages.get(number);
     }
 
-    /** Returns the pages in {@code [from, end)} that are in memory. */
-    public List<MapPage> loaded(int from, int end) {
-        List<MapPage> found = new ArrayList<>();
+    /** Like {@link #cached(int)}, for the pages in {@code [from, end)}. */
+    public List<CachedPage> cached(int from, int end) {
+        List<CachedPage> found = new ArrayList<>();
         for (int n = pages.next(from, end); n < end; n = pages.next(n + 1, end)) {
-            found.add(page(n));
+            found.add(Objects.requireNonNull(pages.get(n)));
         }
         return found;
+    }
+
+    /** Returns whether the locations of a page are enough to put this many blocks with data. */
+    public boolean locationsSuffice(int number, int blocks) {
+        return pages.get(number) instanceof LocationPage page
+                && page.hasRoom(blocks)
+                && !counts.hasSnapshots();
     }
 
     /** Returns whether a page is known to have no entries. Does no I/O. */
@@ -274,16 +316,18 @@ public final class BlockMap {
         if (number >= pages.count()) {
             return Optional.empty(); // the map is growing concurrently
         }
-        MapPage page = pages.get(number);
-        if (page != null) {
-            return Optional.of(page.touch());
+        if (pages.get(number) instanceof MapPage page) {
+            page.touch();
+            return Optional.of(page);
         }
         return index.isAbsent(number) ? Optional.of(implied(number)) : Optional.empty();
     }
 
-    /** Like {@link #peek}, but returns the location of a page that is not in memory. */
+    /** Like {@link #peek}, but returns the location of a page whose stored form is needed. */
     @Nullable StoredPage peekUnloaded(int number) {
-        return number < pages.count() && pages.get(number) == null ? index.peek(number) : null;
+        CachedPage page = pages.get(number);
+        boolean stored = page == null || (page instanceof LocationPage && !page.dirty());
+        return number < pages.count() && stored ? index.peek(number) : null;
     }
 
     /** Caches a copy of the stored content of a page that is not in memory. */
@@ -330,8 +374,8 @@ public final class BlockMap {
      * The caller must {@link #giveBack} the page before the map is used again.
      */
     Optional<MapPage> borrow(int number) {
-        MapPage loaded = pages.get(number);
-        StoredPage stored = loaded == null ? index.get(number) : null;
+        MapPage loaded = loaded(number);
+        StoredPage stored = toLoad(number);
         if (stored == null) {
             return Optional.of(loaded != null ? loaded : implied(number))
                     .filter(page -> page != empty);
@@ -341,6 +385,7 @@ public final class BlockMap {
             cache.release(page);
             return Optional.empty();
         }
+        addChanges(page);
         countOnce(page);
         return Optional.of(page);
     }
@@ -373,10 +418,44 @@ public final class BlockMap {
 
     private MapPage keep(MapPage page) {
         countOnce(page);
-        stamp.beginWrite();
-        pages.put(page);
-        stamp.endWrite();
+        CachedPage before = pages.get(page.number());
+        replace(page.number(), page);
+        if (before instanceof LocationPage located) {
+            if (located.dirty()) {
+                cache.change(page);
+                page.pending(located.pending());
+            }
+            if (!located.hasRoom(1)) {
+                page.storeWhole(); // so that its locations can take changes again
+            }
+            cache.remove(located);
+        }
         return page;
+    }
+
+    /** Afterwards the memory of the previous form may be reused for another page. */
+    private void replace(int number, @Nullable CachedPage page) {
+        stamp.beginWrite();
+        if (page == null) {
+            pages.remove(number);
+        } else {
+            pages.put(page);
+        }
+        stamp.endWrite();
+    }
+
+    /** Loads only the locations of a stored page, unless it is in memory or they do not fit. */
+    public void loadLocations(int number) {
+        MapPage page = pages.get(number) == null ? borrow(number).orElse(null) : null;
+        if (page != null && !page.isOfRun()) {
+            keepLocations(page, /* mayEvict= */ false);
+            giveBack(page);
+        }
+    }
+
+    /** Called when the cache has evicted the locations of a page. */
+    void forget(LocationPage page) {
+        replace(page.number(), null);
     }
 
     /**
@@ -389,6 +468,7 @@ public final class BlockMap {
         MapPage page = cache.create(this, number);
         try {
             if (stored.read(log, page)) {
+                addChanges(page);
                 return page;
             }
         } catch (IOException e) {
@@ -399,6 +479,7 @@ public final class BlockMap {
             long seq = highestSeq.applyAsLong((long) number * Blocks.PER_PAGE + i);
             page.put(i, BlockEntry.LOST, seq, 0, MapPage.UNSURE, 0);
         }
+        addChanges(page);
         counts.reset();
         cache.change(page);
         page.storeWhole();
@@ -421,12 +502,17 @@ public final class BlockMap {
     }
 
     private void put(long block, byte kind, long seq, long at, int checksum, int encodedBytes) {
-        MapPage page = pageOf(block);
+        int number = (int) (block / Blocks.PER_PAGE);
+        boolean located =
+                kind == BlockEntry.DATA
+                        && locationsSuffice(number, 1)
+                        && LocationPage.canHold(seq, at, encodedBytes);
+        CachedPage page = located ? Objects.requireNonNull(locations(number)) : page(number);
         if (page == empty && kind == BlockEntry.HOLE && seq == 0) {
             return; // a resync has copied a block that was never written
         }
-        if (page == empty || page.isOfRun()) {
-            page = create((int) (block / Blocks.PER_PAGE), page);
+        if (page instanceof MapPage implied && (implied == empty || implied.isOfRun())) {
+            page = create(number, implied);
         }
         int index = indexOf(block);
         if (kind != BlockEntry.DATA && seq > 0 && index == Blocks.PER_PAGE - 1) {
@@ -502,7 +588,10 @@ public final class BlockMap {
 
     /** Makes the next checkpoint store the page's delta again. */
     public void markChangesForRewrite(int number) {
-        cache.change(page(number));
+        cache.change(
+                pages.get(number) instanceof LocationPage page && page.hasChanges()
+                        ? page
+                        : page(number));
     }
 
     /** Returns whether storing a delta against the page's last full copy is enough. */
@@ -529,7 +618,7 @@ public final class BlockMap {
     }
 
     /** Records that the page's current delta was stored at this offset. */
-    public void storedChanges(MapPage page, long at, int checksum) {
+    public void storedChanges(CachedPage page, long at, int checksum) {
         StoredPage stored = index.get(page.number());
         StoredPage base = stored == null ? StoredPage.NOTHING : stored;
         index.put(page.number(), base.with(at, page.changed(), checksum, page.newest()));
@@ -559,11 +648,9 @@ public final class BlockMap {
 
     /** Evicts a clean page ahead of its turn. It must not have been stored since it was loaded. */
     void unload(int number) {
-        MapPage page = pages.get(number);
+        MapPage page = loaded(number);
         if (page != null && !page.dirty()) {
-            stamp.beginWrite();
-            pages.remove(number);
-            stamp.endWrite();
+            keepLocations(page, /* mayEvict= */ false);
             cache.remove(page);
         }
     }
@@ -576,11 +663,14 @@ public final class BlockMap {
         if (page.dirty()) {
             return false;
         }
-        stamp.beginWrite(); // the memory will be reused for another page
-        pages.remove(page.number());
-        stamp.endWrite();
+        keepLocations(page, /* mayEvict= */ true);
         cache.release(page);
         return true;
+    }
+
+    /** Only snapshots read the layers, and they need the seqs. */
+    private void keepLocations(MapPage page, boolean mayEvict) {
+        replace(page.number(), layer == 0 ? cache.locations().add(page, mayEvict) : null);
     }
 
     /**
@@ -663,7 +753,7 @@ public final class BlockMap {
      * highest seq, but is out of date for a dirty page.
      */
     private boolean mayHold(int number, long after) {
-        MapPage page = pages.get(number);
+        CachedPage page = pages.get(number);
         return (page != null && page.dirty()) || holdsChange(number, after);
     }
 
@@ -671,7 +761,7 @@ public final class BlockMap {
      * Returns whether a page has a seq above {@code after} or a lost block. Does not load the page.
      */
     boolean holdsChange(int number, long after) {
-        MapPage page = pages.get(number);
+        CachedPage page = pages.get(number);
         return (page != null && page.dirty())
                 ? page.newest() > after
                 : index.mayHold(number, after) || runs.next(number, number + 1, after) == number;
@@ -682,7 +772,7 @@ public final class BlockMap {
      * the page.
      */
     public long newest(int number) {
-        MapPage page = pages.get(number);
+        CachedPage page = pages.get(number);
         if (page != null && page.dirty()) {
             return page.newest();
         }
@@ -764,7 +854,7 @@ public final class BlockMap {
 
     /** Removes a map page that has no live blocks from memory and from the index. */
     private void remove(int number) {
-        MapPage page = pages.get(number);
+        CachedPage page = pages.get(number);
         StoredPage _ = index.get(number); // loading the index part takes the lock too
         counted.clear(number);
         stamp.beginWrite();

@@ -17,7 +17,7 @@ final class LoadedPages {
     private @Nullable Part[] parts;
 
     private static final class Part {
-        private final @Nullable MapPage[] pages = new MapPage[PART];
+        private final @Nullable CachedPage[] pages = new CachedPage[PART];
         private int loaded;
     }
 
@@ -42,7 +42,7 @@ final class LoadedPages {
      * Returns a page, or null if it is not in memory. Other threads must validate with {@link
      * MapSeqLock}.
      */
-    @Nullable MapPage get(int number) {
+    @Nullable CachedPage get(int number) {
         @Nullable Part[] seen = parts;
         Part part = number / PART < seen.length ? seen[number / PART] : null;
         return part == null ? null : part.pages[number % PART];
@@ -64,7 +64,7 @@ final class LoadedPages {
         return end;
     }
 
-    void put(MapPage page) {
+    void put(CachedPage page) {
         Part part = parts[page.number() / PART];
         if (part == null) {
             part = new Part();

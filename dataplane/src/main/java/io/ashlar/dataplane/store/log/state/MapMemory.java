@@ -22,6 +22,7 @@ public final class MapMemory {
     /** Giving up this many slots at once takes a few milliseconds. */
     private static final int MAX_STEP = 16 << 10;
 
+    private final LocationMemory locations;
     private PageSlab slab = new PageSlab(MapPage.MEMORY);
     private long slots;
 
@@ -30,6 +31,20 @@ public final class MapMemory {
 
     /** The number of turns that a single hand over all slots would have made. */
     private volatile double turns;
+
+    /** Creates a memory whose devices keep nothing of the pages that they evict. */
+    public MapMemory() {
+        this(0);
+    }
+
+    /** Creates a memory whose devices together keep up to this many bytes of locations. */
+    public MapMemory(long locationBytes) {
+        this.locations = new LocationMemory(locationBytes);
+    }
+
+    LocationMemory locations() {
+        return locations;
+    }
 
     /** Adds a device with a share of this many pages. */
     synchronized Quota join(int share) {

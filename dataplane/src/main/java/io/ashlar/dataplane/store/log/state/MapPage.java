@@ -33,7 +33,7 @@ import java.util.Optional;
  * last stored in full. If few blocks have changed, a checkpoint stores only their entries, as a
  * delta ({@link #changes}).
  */
-public final class MapPage {
+public final class MapPage extends CachedPage {
 
     /**
      * The value in the checksum field that marks a block as lost because its map page was damaged.
@@ -58,21 +58,14 @@ public final class MapPage {
     private static final int LENGTH_SHIFT = 56;
     private static final int LENGTH_MASK = 31;
     private static final int BLOCK_BYTES = 16;
-    private static final int MASK_BYTES = MEMORY - Blocks.SIZE;
+    static final int MASK_BYTES = MEMORY - Blocks.SIZE;
 
-    private final BlockMap map;
-    private final int number;
     private final MemorySegment words;
 
     // The entry of every block, if this page stands for a part of a zero run. Otherwise 0.
     private final long runFirst;
     private final long runSecond;
 
-    /** The reference bit of the cache. Any thread sets it; a lost update costs one miss. */
-    private boolean referenced;
-
-    private boolean dirty;
-    private boolean pending;
     private boolean whole;
     private int layer;
 
@@ -86,34 +79,10 @@ public final class MapPage {
 
     /** Creates a read-only page of a zero run, over shared memory that is all zeros. */
     MapPage(BlockMap map, int number, MemorySegment words, byte kind, long seq) {
-        this.runFirst = (long) kind << 62 | seq >>> 32 << AT_BITS;
-        this.runSecond = seq << 32;
-        this.map = map;
-        this.number = number;
+        super(map, number);
+        this.runFirst = firstWord(kind, seq, 0, 0);
+        this.runSecond = secondWord(seq, 0);
         this.words = words;
-    }
-
-    public BlockMap map() {
-        return map;
-    }
-
-    public int number() {
-        return number;
-    }
-
-    /** Marks the page as recently used, and returns it. */
-    MapPage touch() {
-        if (!referenced) { // readers on other cores share this cache line
-            referenced = true;
-        }
-        return this;
-    }
-
-    /** Returns whether the page was used since the previous call. */
-    boolean takeReference() {
-        boolean was = referenced;
-        referenced = false;
-        return was;
     }
 
     MemorySegment words() {
@@ -140,7 +109,7 @@ public final class MapPage {
             uniform = first(i) == first(0) && second(i) == second(0);
         }
         return uniform
-                ? Optional.of(new MapRuns.Run(number, number + 1, kind(0), seq(0)))
+                ? Optional.of(new MapRuns.Run(number(), number() + 1, kind(0), seq(0)))
                 : Optional.empty();
     }
 
@@ -160,7 +129,7 @@ public final class MapPage {
         return seq & ((word & ENCODED) == 0 ? MAX_SEQ : MAX_ENCODED_SEQ);
     }
 
-    /** See {@link BlockEntry#encodedBytes}. */
+    @Override
     public int encodedBytes(int index) {
         long word = first(index);
         return (word & ENCODED) == 0
@@ -168,16 +137,11 @@ public final class MapPage {
                 : (((int) (word >>> LENGTH_SHIFT) & LENGTH_MASK) + 1) * BlockCodec.UNIT;
     }
 
-    /** Returns by how many bytes a block counts less, because it is compressed. */
-    public int savedBytes(int index) {
-        return Segments.saving(encodedBytes(index));
-    }
-
     public BlockEntry entry(int index) {
         return new BlockEntry(index, kind(index), checksum(index), seq(index), encodedBytes(index));
     }
 
-    /** Returns the block's byte offset in the log, or 0 if it has no data. */
+    @Override
     public long at(int index) {
         return (first(index) & AT_MASK) << 3;
     }
@@ -198,6 +162,7 @@ public final class MapPage {
         return kind(index) == BlockEntry.LOST && checksum(index) == UNSURE;
     }
 
+    @Override
     void put(int index, byte kind, long seq, long at, int checksum, int encodedBytes) {
         if (seq < 0
                 || seq > (encodedBytes == 0 ? MAX_SEQ : MAX_ENCODED_SEQ)
@@ -206,28 +171,36 @@ public final class MapPage {
             throw new IllegalArgumentException("seq " + seq + ", location " + at);
         }
         long offset = (long) index << 4;
+        words.set(WORD, offset, firstWord(kind, seq, at, encodedBytes));
+        words.set(WORD, offset + Long.BYTES, secondWord(seq, checksum));
+        long bits = maskAt(index >>> 6);
+        words.set(WORD, bits, words.get(WORD, bits) | 1L << index);
+    }
+
+    static long firstWord(byte kind, long seq, long at, int encodedBytes) {
         long encoding =
                 encodedBytes == 0
                         ? 0
                         : ENCODED | (encodedBytes / BlockCodec.UNIT - 1L) << LENGTH_SHIFT;
-        words.set(WORD, offset, (long) kind << 62 | encoding | seq >>> 32 << AT_BITS | at >>> 3);
-        words.set(WORD, offset + Long.BYTES, seq << 32 | (checksum & 0xffffffffL));
-        long bits = maskAt(index >>> 6);
-        words.set(WORD, bits, words.get(WORD, bits) | 1L << index);
+        return (long) kind << 62 | encoding | seq >>> 32 << AT_BITS | at >>> 3;
+    }
+
+    static long secondWord(long seq, int checksum) {
+        return seq << 32 | (checksum & 0xffffffffL);
+    }
+
+    /** Returns whether a block has changed since the page was last stored in full. */
+    boolean isChanged(int index) {
+        return (words.get(WORD, maskAt(index >>> 6)) & 1L << index) != 0;
     }
 
     private static long maskAt(int word) {
         return Blocks.SIZE + (long) word * Long.BYTES;
     }
 
-    /** Returns whether the next checkpoint must store this page. */
-    public boolean dirty() {
-        return dirty;
-    }
-
+    @Override
     void dirty(boolean now) {
-        dirty = now;
-        pending &= now;
+        super.dirty(now);
         whole &= now;
     }
 
@@ -252,15 +225,6 @@ public final class MapPage {
         layer = now;
     }
 
-    /** Returns whether the running checkpoint has yet to store this page's current content. */
-    public boolean pending() {
-        return pending;
-    }
-
-    public void pending(boolean now) {
-        pending = now;
-    }
-
     /** Returns a bitmap of the blocks that are lost or have a seq above {@code after}. */
     long[] changedAfter(long after) {
         long[] mask = new long[Blocks.PER_PAGE / Long.SIZE];
@@ -276,7 +240,7 @@ public final class MapPage {
         return mask;
     }
 
-    /** Returns the highest seq in the page, or {@link StoredPage#ANY} if a block is lost. */
+    @Override
     public long newest() {
         long newest = 0;
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
@@ -300,7 +264,7 @@ public final class MapPage {
         words.asSlice(Blocks.SIZE, MASK_BYTES).fill((byte) 0);
     }
 
-    /** Returns the number of blocks changed since the page was last stored in full. */
+    @Override
     public int changed() {
         int changed = 0;
         for (int word = 0; word < MASK_BYTES / Long.BYTES; word++) {
@@ -314,16 +278,13 @@ public final class MapPage {
         return MASK_BYTES + changed * BLOCK_BYTES;
     }
 
-    /**
-     * Encodes the delta since the last full copy: a 256-bit bitmap, then 16 bytes per changed
-     * block.
-     */
+    @Override
     public byte[] changes() {
         byte[] changes = new byte[changesBytes(changed())];
         MemorySegment.copy(words, JAVA_BYTE, Blocks.SIZE, changes, 0, MASK_BYTES);
         int to = MASK_BYTES;
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
-            if ((words.get(WORD, maskAt(i >>> 6)) & 1L << i) != 0) {
+            if (isChanged(i)) {
                 MemorySegment.copy(words, JAVA_BYTE, (long) i << 4, changes, to, BLOCK_BYTES);
                 to += BLOCK_BYTES;
             }
@@ -331,12 +292,12 @@ public final class MapPage {
         return changes;
     }
 
-    /** Applies a delta from {@link #changes} on top of its full copy. */
+    /** Applies a delta from {@link #changes} on top of its full copy. It replaces the bitmap. */
     void apply(byte[] changes) {
         MemorySegment.copy(changes, 0, words, JAVA_BYTE, Blocks.SIZE, MASK_BYTES);
         int from = MASK_BYTES;
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
-            if ((words.get(WORD, maskAt(i >>> 6)) & 1L << i) != 0) {
+            if (isChanged(i)) {
                 MemorySegment.copy(changes, from, words, JAVA_BYTE, (long) i << 4, BLOCK_BYTES);
                 from += BLOCK_BYTES;
             }

@@ -45,6 +45,8 @@ public final class MapPageCache implements AutoCloseable {
     private final LongAdder misses = new LongAdder();
     private final MapMemory.Quota quota;
     private final PageSlab slab;
+    private final LocationCache locations;
+    private final int share;
     private final int maxParts;
 
     /**
@@ -54,7 +56,7 @@ public final class MapPageCache implements AutoCloseable {
     private final PageSlab index = new PageSlab(Blocks.SIZE);
 
     private final MemorySegment holes;
-    private List<MapPage> changed = new ArrayList<>();
+    private List<CachedPage> changed = new ArrayList<>();
     private int dirty;
     private int indexDirty;
     private int removed;
@@ -64,10 +66,21 @@ public final class MapPageCache implements AutoCloseable {
     private boolean closed;
 
     MapPageCache(MapMemory memory, int share) {
+        this.share = share;
         this.quota = memory.join(share);
         this.slab = quota.slab();
         this.maxParts = Math.max(MIN_PARTS, share / PAGES_PER_PART);
         this.holes = slab.take();
+        this.locations = new LocationCache(memory.locations());
+    }
+
+    public LocationCache locations() {
+        return locations;
+    }
+
+    /** Returns the number of pages that the device has added to the server's cache. */
+    public int share() {
+        return share;
     }
 
     /** Returns the shared memory of a page of holes. It must not be modified. */
@@ -92,22 +105,34 @@ public final class MapPageCache implements AutoCloseable {
 
     /** Frees the memory for reuse. */
     void release(MapPage page) {
+        discardChanges(page);
+        slab.release(page.words());
+    }
+
+    private void discardChanges(CachedPage page) {
         dirty -= page.dirty() ? 1 : 0;
         page.dirty(false);
-        slab.release(page.words());
     }
 
     /**
      * Frees a page that its map has removed. Until it leaves the queues, it keeps that map on the
      * heap.
      */
-    void remove(MapPage page) {
-        release(page);
-        removed++;
+    void remove(CachedPage page) {
+        switch (page) {
+            case MapPage whole -> {
+                release(whole);
+                removed++;
+            }
+            case LocationPage located -> {
+                discardChanges(located);
+                locations.remove(located);
+            }
+        }
     }
 
-    private static boolean isRemoved(MapPage page) {
-        return page.map().loaded(page.number()) != page;
+    private static boolean isRemoved(CachedPage page) {
+        return page.map().cached(page.number()) != page;
     }
 
     /** Allocates zeroed memory for an index part. */
@@ -162,7 +187,7 @@ public final class MapPageCache implements AutoCloseable {
     }
 
     /** Marks a page as dirty. */
-    void change(MapPage page) {
+    void change(CachedPage page) {
         if (!page.dirty()) {
             page.dirty(true);
             changed.add(page);
@@ -172,14 +197,14 @@ public final class MapPageCache implements AutoCloseable {
     }
 
     /** Marks a page as clean, after it was stored. */
-    void stored(MapPage page) {
+    void stored(CachedPage page) {
         dirty--;
         page.dirty(false);
     }
 
     /** Returns the pages that became dirty since the previous call. */
-    public List<MapPage> takeChanged() {
-        List<MapPage> taken = changed;
+    public List<CachedPage> takeChanged() {
+        List<CachedPage> taken = changed;
         changed = new ArrayList<>();
         return taken;
     }
@@ -240,6 +265,7 @@ public final class MapPageCache implements AutoCloseable {
      * after {@link #trim}, and not on an event loop.
      */
     public void releaseUnused() {
+        locations.releaseWanted();
         int slots = quota.catchUp(dirty);
         int empty = Math.clamp(quota.limit() - loaded.size(), 0, slots);
         for (int n = empty; n < slots; n++) {
@@ -303,6 +329,7 @@ public final class MapPageCache implements AutoCloseable {
             loaded.stream().filter(page -> !isRemoved(page)).forEach(this::release);
             slab.release(holes);
             quota.leave();
+            locations.close();
             index.close();
         }
     }

@@ -473,7 +473,8 @@ public final class SnapshotVersions {
     /** Returns the page that maps a block to this log offset, or null if that data is dead. */
     public @Nullable MapPage pagePointingTo(long block, long at) {
         int index = BlockMap.indexOf(block);
-        for (BlockMap map : maps) {
+        LocationPage current = head.locations((int) (block / Blocks.PER_PAGE));
+        for (BlockMap map : current == null || current.at(index) == at ? maps : layers) {
             MapPage page = map.pageOf(block);
             if (page.kind(index) == BlockEntry.DATA && page.at(index) == at) {
                 return page;

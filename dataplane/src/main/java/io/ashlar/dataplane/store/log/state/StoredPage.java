@@ -42,6 +42,10 @@ public record StoredPage(
         return new StoredPage(at, checksum, newChangesAt, blocks, sum, newNewest);
     }
 
+    StoredPage withoutChanges() {
+        return whole(at, checksum, newest);
+    }
+
     /** Loads the stored content into {@code page}. Returns false if any of it is damaged. */
     boolean read(ByteSource log, MapPage page) throws IOException {
         Optional<byte[]> whole = wholeBytes(log);

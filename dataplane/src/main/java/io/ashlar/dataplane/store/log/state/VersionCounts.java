@@ -50,6 +50,11 @@ final class VersionCounts {
     /** The spans that end before the newest snapshot. Writes do not change them. */
     private @Nullable List<MirrorSpace.Span> summary;
 
+    /** Returns whether the counts depend on seqs, which a {@link LocationPage} lacks. */
+    boolean hasSnapshots() {
+        return seqs.length > 0;
+    }
+
     boolean complete() {
         return nextPage == ALL_PAGES;
     }
@@ -93,11 +98,11 @@ final class VersionCounts {
      * Called before an entry of the current map is replaced. {@code at} is 0 if the new one has no
      * data.
      */
-    void replacing(MapPage page, int index, long seq, long at) {
+    void replacing(CachedPage page, int index, long seq, long at) {
         if (page.number() >= nextPage) {
             return;
         }
-        long before = page.seq(index);
+        long before = hasSnapshots() ? ((MapPage) page).seq(index) : 0;
         int first = firstFrom(seq);
         if (seq != before && first < seqs.length) {
             reset(); // a copied or repaired version also changes which snapshots need the old ones

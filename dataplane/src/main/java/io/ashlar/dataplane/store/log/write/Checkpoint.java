@@ -8,6 +8,7 @@ import io.ashlar.dataplane.store.log.format.MapRoot;
 import io.ashlar.dataplane.store.log.format.RecordFrame;
 import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.CachedPage;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MapIndex;
 import io.ashlar.dataplane.store.log.state.MapPage;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Stores the block maps as of one log position, so that recovery can start there and older segments
@@ -41,7 +43,7 @@ public final class Checkpoint {
     private final Durability durability;
 
     private final List<Subject> subjects = new ArrayList<>();
-    private final ArrayDeque<MapPage> pages = new ArrayDeque<>();
+    private final ArrayDeque<CachedPage> pages = new ArrayDeque<>();
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
     private LogPosition position = LogPosition.START;
     private int[] live = {};
@@ -84,7 +86,7 @@ public final class Checkpoint {
             // A dropped mirror's blocks count as live until they are reclaimed, even after a crash.
             subjects.add(new Subject(MapRoot.MirrorImage.dropped(map.owner()), List.of(map)));
         }
-        for (MapPage page : device.cache.takeChanged()) {
+        for (CachedPage page : device.cache.takeChanged()) {
             if (page.dirty() && !page.pending()) {
                 page.pending(true);
                 pages.add(page);
@@ -96,7 +98,8 @@ public final class Checkpoint {
     public void step(int count) throws IOException {
         int left = count;
         for (; left > 0 && !pages.isEmpty(); left--) {
-            store(pages.remove());
+            CachedPage listed = pages.remove(); // the rest of it may have been loaded since
+            store(Objects.requireNonNullElse(listed.map().cached(listed.number()), listed));
         }
         if (pages.isEmpty() && !indexing) {
             indexing = true;
@@ -125,28 +128,28 @@ public final class Checkpoint {
         }
         LogRecord.Pages changed = record.changedPages();
         for (BlockMap map : mirror.versions.maps()) {
-            for (MapPage page : map.loaded(changed.first(), changed.end())) {
+            for (CachedPage page : map.cached(changed.first(), changed.end())) {
                 store(page);
             }
         }
     }
 
-    private void store(MapPage page) throws IOException {
+    private void store(CachedPage page) throws IOException {
         if (!page.pending()) {
             return; // already stored by prepare()
         }
         BlockMap map = page.map();
-        if (map.changesSuffice(page)) {
+        if (page instanceof MapPage whole && !map.changesSuffice(whole)) {
+            byte[] bytes = whole.toBytes();
+            int sum = Checksum.ofBlock(bytes, 0);
+            long at = append(map, RecordType.MAP_PAGE, page.number(), 1, bytes, sum);
+            map.storedWhole(whole, at, sum);
+        } else {
             byte[] changes = page.changes();
             int sum = Checksum.of(changes, 0, changes.length);
             int count = page.changed();
             long at = append(map, RecordType.MAP_CHANGES, page.number(), count, changes, sum);
             map.storedChanges(page, at, sum);
-        } else {
-            byte[] bytes = page.toBytes();
-            int sum = Checksum.ofBlock(bytes, 0);
-            long at = append(map, RecordType.MAP_PAGE, page.number(), 1, bytes, sum);
-            map.storedWhole(page, at, sum);
         }
     }
 

@@ -31,7 +31,7 @@ class ChunkBufferTest implements ByteSource {
     }
 
     private ChunkBuffer buffer(long segmentEnd) {
-        return new ChunkBuffer(this, new Chunk.Start(START, segmentEnd, 0), new byte[MIB]);
+        return new ChunkBuffer(this, new Chunk.Start(START, segmentEnd, 0, () -> 1), new byte[MIB]);
     }
 
     private void assertReads(ChunkBuffer buffer, int at) throws IOException {

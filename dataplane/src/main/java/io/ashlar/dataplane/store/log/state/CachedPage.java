@@ -1,0 +1,82 @@
+package io.ashlar.dataplane.store.log.state;
+
+/** A page of a block map in memory, either whole or with only its blocks' locations. */
+public abstract sealed class CachedPage permits MapPage, LocationPage {
+
+    private final BlockMap map;
+    private final int number;
+
+    /** The reference bit of the cache. Any thread sets it; a lost update costs one miss. */
+    private boolean referenced;
+
+    private boolean dirty;
+    private boolean pending;
+
+    CachedPage(BlockMap map, int number) {
+        this.map = map;
+        this.number = number;
+    }
+
+    public BlockMap map() {
+        return map;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    /** Marks the page as recently used. */
+    void touch() {
+        if (!referenced) { // readers on other cores share this cache line
+            referenced = true;
+        }
+    }
+
+    /** Returns whether the page was used since the previous call. */
+    boolean takeReference() {
+        boolean was = referenced;
+        referenced = false;
+        return was;
+    }
+
+    /** Returns whether the next checkpoint must store this page. */
+    public boolean dirty() {
+        return dirty;
+    }
+
+    void dirty(boolean now) {
+        dirty = now;
+        pending &= now;
+    }
+
+    /** Returns whether the running checkpoint has yet to store this page's current content. */
+    public boolean pending() {
+        return pending;
+    }
+
+    public void pending(boolean now) {
+        pending = now;
+    }
+
+    /** Returns the block's byte offset in the log, or 0 if it has no data. */
+    public abstract long at(int index);
+
+    /** See {@code BlockEntry.encodedBytes}. */
+    public abstract int encodedBytes(int index);
+
+    /** Returns by how many bytes a block counts less, because it is compressed. */
+    public int savedBytes(int index) {
+        return Segments.saving(encodedBytes(index));
+    }
+
+    /** Returns an upper bound for the seqs, or {@link StoredPage#ANY} if a block is lost. */
+    public abstract long newest();
+
+    /** Returns the number of blocks changed since the page was last stored in full. */
+    public abstract int changed();
+
+    /** Encodes those changes as a delta: a 256-bit bitmap, then 16 bytes per changed block. */
+    public abstract byte[] changes();
+
+    abstract void put(int index, byte kind, long seq, long at, int checksum, int encodedBytes);
+}
