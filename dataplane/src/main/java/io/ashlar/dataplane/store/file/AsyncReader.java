@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public interface AsyncReader {
-    /** The maximum length of a range, in bytes. */
-    int MAX_BYTES = 16 << 10;
+    /** The maximum length of a range, in bytes: four blocks and their tags. */
+    int MAX_BYTES = (16 << 10) + 32;
 
     /** Receives the bytes, which are valid only in that call, or null after a failure. */
     interface Listener {

@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class SignallingQueue {
     static final int SLOTS = 64;
-    static final int SLOT_BYTES = AsyncReader.MAX_BYTES + (8 << 10);
+    static final int SLOT_BYTES = 24 << 10; // the longest range, in whole sectors of 4 KiB
     private static final int CLOSE_ON_EXEC = 0x80000;
 
     /** Receives the number of bytes that a slot's read has returned; negative after a failure. */

@@ -27,6 +27,7 @@ import io.ashlar.dataplane.store.log.read.ChangedBlocksScan;
 import io.ashlar.dataplane.store.log.read.DirectReads;
 import io.ashlar.dataplane.store.log.read.DiskReads;
 import io.ashlar.dataplane.store.log.read.FastPathReads;
+import io.ashlar.dataplane.store.log.read.LocationLoader;
 import io.ashlar.dataplane.store.log.read.Reads;
 import io.ashlar.dataplane.store.log.read.RunScan;
 import io.ashlar.dataplane.store.log.read.SnapshotDiffScan;
@@ -34,6 +35,7 @@ import io.ashlar.dataplane.store.log.read.TailReads;
 import io.ashlar.dataplane.store.log.read.ZeroRunScan;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.DiskLatency;
+import io.ashlar.dataplane.store.log.state.LocationMemory;
 import io.ashlar.dataplane.store.log.state.MirrorSizes;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.dataplane.store.log.state.Segments;
@@ -99,6 +101,7 @@ final class DeviceCore {
     private final Compressor compressor;
     private final Coalescer coalescer;
     private final DirectReads directReads;
+    private final LocationLoader locationLoader;
     private final Reads reads;
     private final TailReads tailReads;
     private final MapMissQueue mapMisses;
@@ -144,6 +147,7 @@ final class DeviceCore {
                         space,
                         checkpoint,
                         appender,
+                        durability,
                         ioTasks,
                         options.checkpointBytes());
         this.shrinker =
@@ -152,6 +156,7 @@ final class DeviceCore {
         this.compressor =
                 new Compressor(device, tail, space, admission, appender, durability, ioTasks);
         this.coalescer = new Coalescer(device, space, checkpoint, appender, durability);
+        this.locationLoader = new LocationLoader(device, ioTasks);
         this.directReads = new DirectReads(device);
         this.reads = new Reads(device, tail, ioTasks, directReads);
         this.tailReads = new TailReads(device);
@@ -273,6 +278,11 @@ final class DeviceCore {
         return device.cache.misses();
     }
 
+    /** See {@link LogStore#locationBytes}. */
+    long locationBytes() {
+        return LocationMemory.bytesFor(device.cache.locations().size());
+    }
+
     /** Returns the bytes written to the log since the device was opened. Thread-safe. */
     long logBytes() {
         return logBytes.get();
@@ -316,6 +326,8 @@ final class DeviceCore {
                 device.pendingByMirror.forgetDropped();
                 compressor.tick();
                 coalescer.tick();
+                housekeeping.conversion().tick();
+                locationLoader.tick();
             } else {
                 device.cache.releaseUnused();
             }
@@ -611,7 +623,9 @@ final class DeviceCore {
 
     private long padded(PendingRecord pendingRecord) {
         return tail.paddedBytes(
-                pendingRecord.record().body().length, pendingRecord.payload().length);
+                pendingRecord.record().body().length,
+                pendingRecord.payload().length,
+                pendingRecord.payload().length >> Blocks.SHIFT);
     }
 
     private void append(
@@ -762,6 +776,7 @@ final class DeviceCore {
             if (mayClean) {
                 compress();
                 housekeeping.examined(coalescer.step());
+                locationLoader.step();
             }
             unpark();
             answerAppended();
@@ -798,6 +813,7 @@ final class DeviceCore {
                 && (housekeeping.busy()
                         || (compressor.busy() && !(compressor.awaitsSpace() && awaitsIoTask()))
                         || coalescer.busy()
+                        || locationLoader.busy()
                         || work.busy()
                         || (parked.blocksAll() && !awaitsIoTask()));
     }

@@ -271,6 +271,12 @@ public final class LogStore implements DeviceStore {
         return thread.core().mapMisses();
     }
 
+    /** Returns the memory that the device's pages of locations take. Thread-safe. */
+    @Internal
+    public long locationBytes() {
+        return thread.core().locationBytes();
+    }
+
     /** Returns the error message if the device has failed. All requests then fail with it. */
     public Optional<String> failure() {
         return thread.core().failure().map(StoreAnswer.Failed::message);

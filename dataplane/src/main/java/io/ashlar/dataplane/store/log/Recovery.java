@@ -211,8 +211,8 @@ final class Recovery {
                 files,
                 existing(files, LogFile.NAME),
                 existing(files, SyncedMark.NAME),
-                TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.ZERO_RUNS),
-                TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, MapRoot.ZERO_RUNS),
+                TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.TAGS),
+                TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, MapRoot.TAGS),
                 cacheIdentity,
                 mapMemory,
                 options.mapPages());
@@ -326,7 +326,7 @@ final class Recovery {
 
         private final ArrayDeque<Applicable> next = new ArrayDeque<>();
 
-        private record Applicable(MirrorState mirror, LogRecord record, long at) {}
+        private record Applicable(MirrorState mirror, RecordFrame frame, long at) {}
 
         @Override
         public void visit(RecordFrame frame, long at) {
@@ -337,7 +337,7 @@ final class Recovery {
                 for (BlockMap map : mirror.versions.maps()) {
                     map.existing(record.changedPages()).forEach(map::prefetch);
                 }
-                next.add(new Applicable(mirror, record, at));
+                next.add(new Applicable(mirror, frame, at));
             }
             if (next.size() > PREFETCH_RECORDS) {
                 applyNext();
@@ -352,8 +352,8 @@ final class Recovery {
 
         private void applyNext() {
             Applicable one = next.remove();
-            Replay.apply(one.mirror, one.record, one.at);
-            if (one.record.type() == RecordType.ZERO && !device.cache.full()) {
+            Replay.apply(one.mirror, one.frame.record(), one.at, one.frame.tagBytes());
+            if (one.frame.record().type() == RecordType.ZERO && !device.cache.full()) {
                 device.cache.trim(); // it may have loaded pages without changing them
             }
         }

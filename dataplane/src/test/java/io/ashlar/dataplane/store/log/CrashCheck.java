@@ -7,17 +7,23 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.format.BlockTag;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.LogRecord;
+import io.ashlar.dataplane.store.log.format.MapRoot;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -57,6 +63,10 @@ final class CrashCheck {
         Optional<String> miscounted = compression(device.device());
         if (miscounted.isPresent()) {
             return miscounted;
+        }
+        Optional<String> wrongTag = tags(device.device(), powerLost);
+        if (wrongTag.isPresent()) {
+            return wrongTag;
         }
         return (salt & 3) == 0 ? keepsWorking(device, left, salt) : Optional.empty();
     }
@@ -161,6 +171,37 @@ final class CrashCheck {
                             .orElseThrow();
             if (later.last().seq() != mirror.last().seq() + 1) {
                 return Optional.of("lost what was synced after a crash: " + later.last());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Checks that the tags of live blocks hold the checksums of the maps. A power loss may tear a
+     * tag, which then must not match.
+     */
+    private static Optional<String> tags(Device device, boolean powerLost) throws IOException {
+        if (device.version < DeviceTable.TAGS) {
+            return device.segments.taggedFrom() == MapRoot.UNTAGGED
+                    ? Optional.empty()
+                    : Optional.of("tags in an older format");
+        }
+        for (MirrorState mirror : device.mirrors.values()) {
+            for (long block = 0; block < mirror.row.label().extentBlocks(); block++) {
+                MapPage page = mirror.map.pageOf(block);
+                int index = BlockMap.indexOf(block);
+                OptionalLong binding =
+                        device.segments.tagBinding(page.at(index), mirror.row.id().value(), block);
+                if (binding.isPresent()) {
+                    ByteBuffer tag =
+                            ByteBuffer.allocate(BlockTag.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+                    device.log.read(tag, page.at(index) + page.entry(index).storedBytes());
+                    if (BlockTag.matches(tag.getLong(0), binding.getAsLong())
+                            ? BlockTag.checksum(tag.getLong(0)) != page.checksum(index)
+                            : !powerLost) {
+                        return Optional.of("block " + block + " has a wrong tag");
+                    }
+                }
             }
         }
         return Optional.empty();

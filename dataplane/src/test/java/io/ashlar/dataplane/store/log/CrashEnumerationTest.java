@@ -1,9 +1,11 @@
 package io.ashlar.dataplane.store.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.log.format.MapRoot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -62,6 +64,25 @@ class CrashEnumerationTest {
         workload.coalesceOldMaps();
         assertEquals(1, workload.device().device().segments.mapPages());
         assertEquals(Optional.empty(), enumerate(workload, 1, "boot-2"));
+    }
+
+    @Test
+    void locationsAndTheConversionLoseNothingAtAnyCrashPoint() throws IOException {
+        assertEquals(Optional.empty(), enumerateWithLocations(FaultyFiles.Fault.NONE));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THE_TABLE_IS_NEVER_SYNCED", "THE_ROOT_COMES_BEFORE_THE_PAGES_IT_NAMES"})
+    void catchesAPlantedBugWithLocations(Bug bug) throws IOException {
+        assertTrue(enumerateWithLocations(fault(bug)).isPresent());
+    }
+
+    private Optional<String> enumerateWithLocations(FaultyFiles.Fault fault) throws IOException {
+        long seed = Long.getLong("ashlar.crash.seed", 5);
+        CrashWorkload workload = CrashWorkload.withLocations(seed, fault);
+        workload.run(STEPS);
+        assertNotEquals(MapRoot.UNTAGGED, workload.device().device().segments.taggedFrom());
+        return enumerate(workload, seed, "boot-2");
     }
 
     /** Checks every crash point of one workload, and returns the first violation. */

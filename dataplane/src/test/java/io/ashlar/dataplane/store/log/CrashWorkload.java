@@ -42,6 +42,11 @@ final class CrashWorkload {
     private static final int FIRST_PAGE = 100;
     private static final int END_PAGE = 164;
 
+    private static final LogOptions LOCATED = new LogOptions(8 << 10, 48 << 10, 96 << 10, 0, 2, 1);
+
+    /** The step at which a device with locations begins to convert. */
+    private static final int CONVERSION_STEP = 60;
+
     final ForgetfulDisk disk;
     final Map<MirrorId, MirrorHistory> histories = new TreeMap<>();
     final List<int[]> mayBeClean = new ArrayList<>();
@@ -51,6 +56,7 @@ final class CrashWorkload {
     private final DeviceEnvironment environment;
     private final LogOptions options;
     private final boolean longRanges;
+    private final boolean located;
     private final List<Pending> pending = new ArrayList<>();
     private BenchDevice device;
     private long snapshots;
@@ -68,13 +74,24 @@ final class CrashWorkload {
 
     CrashWorkload(long seed, FaultyFiles.Fault fault, DeviceEnvironment environment, int unit)
             throws IOException {
-        this(seed, fault, environment, unit, false);
+        this(seed, fault, environment, unit, false, false);
     }
 
     /** Returns a workload that also trims, zeroes and copies many pages at once. */
     static CrashWorkload withLongRanges(long seed) throws IOException {
         return new CrashWorkload(
-                seed, FaultyFiles.Fault.NONE, CrashCheck.environment("boot-1", seed), 512, true);
+                seed,
+                FaultyFiles.Fault.NONE,
+                CrashCheck.environment("boot-1", seed),
+                512,
+                true,
+                false);
+    }
+
+    /** Returns a workload on a device that keeps only the locations of most pages, and converts. */
+    static CrashWorkload withLocations(long seed, FaultyFiles.Fault fault) throws IOException {
+        return new CrashWorkload(
+                seed, fault, Samples.withLocations("boot-1", seed, 4), 512, false, true);
     }
 
     private CrashWorkload(
@@ -82,20 +99,27 @@ final class CrashWorkload {
             FaultyFiles.Fault fault,
             DeviceEnvironment environment,
             int unit,
-            boolean longRanges)
+            boolean longRanges,
+            boolean located)
             throws IOException {
         this.longRanges = longRanges;
+        this.located = located;
         this.nextRule = Math.floorMod(seed, 3);
         int segment = longRanges ? 6 * SEGMENT : SEGMENT;
         this.random = new Random(seed);
         ForgetfulDisk fresh = new ForgetfulDisk();
         DeviceFormat.format(
                 fresh,
-                new Superblock(Samples.DEVICE, Samples.CLUSTER, 12L * segment, segment, unit));
+                new Superblock(
+                        Samples.DEVICE,
+                        Samples.CLUSTER,
+                        (located ? 20L : 12L) * segment,
+                        segment,
+                        unit));
         this.disk = fresh.settled();
         this.files = new FaultyFiles(disk, fault);
         this.environment = environment;
-        this.options = seed % 2 == 0 ? BenchDevice.AHEAD : BenchDevice.OPTIONS;
+        this.options = located ? LOCATED : seed % 2 == 0 ? BenchDevice.AHEAD : BenchDevice.OPTIONS;
         this.device = new BenchDevice(files, environment, options);
         create(Samples.M1);
         create(Samples.M2);
@@ -117,6 +141,9 @@ final class CrashWorkload {
             if (compressing) {
                 device.compressing().tick();
                 savedBytes = Math.max(savedBytes, device.device().segments.savedBytes());
+            }
+            if (located && i >= CONVERSION_STEP) {
+                device.tick();
             }
             if (random.nextInt(3) == 0) {
                 device.flush();
@@ -262,6 +289,9 @@ final class CrashWorkload {
     private void write(MirrorId id, ModelMirror model) {
         int count = 1 + random.nextInt(3);
         long first = random.nextInt(20) == 0 ? 250 + random.nextInt(300) : random.nextInt(HOT);
+        if (located) {
+            first = random.nextInt(3) * Blocks.PER_PAGE + random.nextInt(HOT / 3);
+        }
         append(
                 id,
                 next(

@@ -40,6 +40,9 @@ record GoldenDevice(String name) {
     /** A device with zero runs, in a checkpoint and after it. */
     static final GoldenDevice ZERO_RUNS = new GoldenDevice("device-v5");
 
+    /** A device whose blocks have tags. */
+    static final GoldenDevice TAGS = new GoldenDevice("device-v6");
+
     /** The stored files. The second copy of a twin file is identical to the first. */
     static final List<String> FILES = List.of("device-a", "table-a", "map-a", "log", "synced");
 

@@ -23,6 +23,7 @@ import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.state.LocationMemory;
 import io.ashlar.dataplane.store.log.state.MapMemory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,6 +52,14 @@ public final class Samples {
 
     static DeviceEnvironment environment(String bootId, LongSupplier salts) {
         return new DeviceEnvironment(boot(bootId), salts, new MapMemory());
+    }
+
+    /** Returns an environment with random salts, and memory for the locations of some map pages. */
+    static DeviceEnvironment withLocations(String bootId, long seed, int pages) {
+        return new DeviceEnvironment(
+                boot(bootId),
+                new Random(seed)::nextLong,
+                new MapMemory(LocationMemory.bytesFor(pages)));
     }
 
     public static MirrorLabel label(long extent, long blocks) {

@@ -63,6 +63,12 @@ public record DeviceTable(
      */
     public static final int ZERO_RUNS = 5;
 
+    /**
+     * The format version that is written before the first {@link BlockTag}. The table's layout is
+     * unchanged.
+     */
+    public static final int TAGS = 6;
+
     public static final DeviceTable EMPTY =
             new DeviceTable(PageCacheIdentity.UNKNOWN, true, false, 1, List.of());
 

@@ -16,8 +16,14 @@ import java.util.List;
  * @param segments the segments that were in use when the checkpoint finished
  * @param mirrors the mirrors that existed at the checkpoint's position, and deleted mirrors whose
  *     blocks were not yet reclaimed
+ * @param taggedFrom the generation from which on all blocks in a segment have a {@link BlockTag},
+ *     or {@link #UNTAGGED}
  */
-public record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage> mirrors) {
+public record MapRoot(
+        LogPosition position,
+        List<SegmentUse> segments,
+        List<MirrorImage> mirrors,
+        long taggedFrom) {
 
     public static final String NAME = "map";
     public static final int MAGIC = 0x50485341; // "ASHP"
@@ -32,10 +38,17 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
     /** The version that adds {@link MapRuns} to each mirror. */
     public static final int ZERO_RUNS = DeviceTable.ZERO_RUNS;
 
+    /** The version that adds {@link #taggedFrom}. */
+    public static final int TAGS = DeviceTable.TAGS;
+
+    /** No segment has this generation. */
+    public static final long UNTAGGED = Long.MAX_VALUE;
+
     /** The version that listed the map pages directly, and had no map bytes per segment. */
     private static final int WITHOUT_INDEX = 1;
 
-    public static final MapRoot EMPTY = new MapRoot(LogPosition.START, List.of(), List.of());
+    public static final MapRoot EMPTY =
+            new MapRoot(LogPosition.START, List.of(), List.of(), UNTAGGED);
 
     /**
      * The usage of one log segment at a checkpoint.
@@ -196,13 +209,16 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
                 MapRuns.encode(mirror.runs, to);
             }
         }
+        if (version >= TAGS) {
+            to.u64(taggedFrom);
+        }
         return to.toBytes();
     }
 
     /** Computes the exact size, so that encoding a large root needs no copies. */
     private int encodedBytes(int version) {
         long bytes =
-                3 * Long.BYTES
+                (version >= TAGS ? 4 : 3) * Long.BYTES
                         + 2 * Integer.BYTES
                         + segments.size() * (version >= COMPRESSION ? 36L : 28L);
         for (MirrorImage m : mirrors) {
@@ -232,7 +248,7 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
         }
     }
 
-    /** Decodes a root of any version up to {@link #ZERO_RUNS}. */
+    /** Decodes a root of any version up to {@link #TAGS}. */
     public static MapRoot decode(TwinFile file) throws IOException {
         ByteBuffer body = file.read();
         return decode(body, file.version());
@@ -255,7 +271,7 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
         for (int n = from.getInt(); n > 0; n--) {
             mirrors.add(mirror(from, version));
         }
-        return new MapRoot(position, segments, mirrors);
+        return new MapRoot(position, segments, mirrors, version < TAGS ? UNTAGGED : from.getLong());
     }
 
     private static MirrorImage mirror(ByteBuffer from, int version) {

@@ -13,17 +13,21 @@ import java.util.List;
  */
 public record PayloadBlock(long number, long seq, int checksum, int offset, int length) {
 
-    /** Returns a record's blocks in payload order; none for a record without block data. */
-    public static List<PayloadBlock> of(LogRecord record) {
+    /**
+     * Returns a record's blocks in payload order; none for a record without block data.
+     *
+     * @param tagBytes the bytes that follow each block
+     */
+    public static List<PayloadBlock> of(LogRecord record, int tagBytes) {
         return switch (record.type()) {
-            case WRITE, REPAIR, TAIL -> run(record);
-            case COPY, RELOCATE -> entries(record);
+            case WRITE, REPAIR, TAIL -> run(record, tagBytes);
+            case COPY, RELOCATE -> entries(record, tagBytes);
             case ZERO, RESYNC, MAP_PAGE, MAP_CHANGES, MAP_INDEX, CUT, KEEP, COALESCE, COPY_ZEROS ->
                     List.of();
         };
     }
 
-    private static List<PayloadBlock> run(LogRecord record) {
+    private static List<PayloadBlock> run(LogRecord record, int tagBytes) {
         int[] checksums = record.payloadChecksums();
         List<PayloadBlock> blocks = new ArrayList<>(checksums.length);
         for (int i = 0; i < checksums.length; i++) {
@@ -32,13 +36,13 @@ public record PayloadBlock(long number, long seq, int checksum, int offset, int 
                             record.first() + i,
                             record.position().seq(),
                             checksums[i],
-                            i << Blocks.SHIFT,
+                            i * (Blocks.SIZE + tagBytes),
                             Blocks.SIZE));
         }
         return blocks;
     }
 
-    private static List<PayloadBlock> entries(LogRecord record) {
+    private static List<PayloadBlock> entries(LogRecord record, int tagBytes) {
         ByteBuffer body = record.fields();
         List<PayloadBlock> blocks = new ArrayList<>(record.blocks());
         int offset = 0;
@@ -52,7 +56,7 @@ public record PayloadBlock(long number, long seq, int checksum, int offset, int 
                                 entry.checksum(),
                                 offset,
                                 entry.storedBytes()));
-                offset += entry.storedBytes();
+                offset += entry.storedBytes() + tagBytes;
             }
         }
         return blocks;

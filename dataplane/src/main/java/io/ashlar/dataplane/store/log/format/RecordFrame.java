@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store.log.format;
 import io.ashlar.dataplane.journal.Position;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -16,9 +17,9 @@ import java.util.zip.CRC32C;
  *     from an earlier use of the segment
  * @param number the record's number in the device's log
  * @param synced the highest record number that was durable when this record was appended
+ * @param tagBytes the length of the {@link BlockTag} after each block in the payload, or 0
  * @param bodyBytes the length of the body
- * @param payloadBytes the length of the payload in bytes; it is a multiple of the block size,
- *     except in records that store compressed blocks or parts of a block map
+ * @param payloadBytes the length of the payload, including tags
  * @param recordBytes the total length, including padding
  * @param checksum the CRC32C of the header and the body, computed with this field set to zero
  */
@@ -27,6 +28,7 @@ public record RecordFrame(
         long salt,
         long number,
         long synced,
+        int tagBytes,
         int bodyBytes,
         int payloadBytes,
         int recordBytes,
@@ -36,6 +38,8 @@ public record RecordFrame(
     private static final int MAGIC = 0x52485341; // "ASHR"
     private static final int VERSION = 1;
     private static final int TRIM = 1;
+    private static final int PLAIN = 0;
+    private static final int TAGGED = 1;
     private static final int CHECKSUM_AT = 8;
 
     /** Returns the payload's offset from the start of the record. */
@@ -48,6 +52,11 @@ public record RecordFrame(
         return (long) payloadOffset(bodyBytes) + payloadBytes;
     }
 
+    /** Returns the blocks in the payload. */
+    public List<PayloadBlock> blocks() {
+        return PayloadBlock.of(record, tagBytes);
+    }
+
     /** Writes a header at the buffer's position. */
     public static void encode(
             ByteBuffer to,
@@ -55,6 +64,7 @@ public record RecordFrame(
             long salt,
             long number,
             long synced,
+            boolean tagged,
             int payloadBytes,
             int recordBytes) {
         int start = to.position();
@@ -62,7 +72,7 @@ public record RecordFrame(
                 .put((byte) VERSION)
                 .put((byte) record.type().number())
                 .put((byte) (record.trim() ? TRIM : 0))
-                .put((byte) 0) // payload encoding: plain
+                .put((byte) (tagged ? TAGGED : PLAIN))
                 .putInt(0)
                 .putInt(record.body().length)
                 .putLong(salt)
@@ -93,7 +103,7 @@ public record RecordFrame(
         int recordBytes = in.getInt(80);
         if (in.getInt(0) != MAGIC
                 || in.get(4) != VERSION
-                || in.get(7) != 0
+                || (in.get(7) != PLAIN && in.get(7) != TAGGED)
                 || type.isEmpty()
                 || bodyBytes < 0
                 || payloadBytes < 0
@@ -117,6 +127,7 @@ public record RecordFrame(
                         in.getLong(16),
                         in.getLong(24),
                         in.getLong(88),
+                        in.get(7) == TAGGED ? BlockTag.BYTES : 0,
                         bodyBytes,
                         payloadBytes,
                         recordBytes,
@@ -147,6 +158,7 @@ public record RecordFrame(
                         salt,
                         number,
                         synced,
+                        tagBytes,
                         bodyBytes,
                         payloadBytes,
                         recordBytes,

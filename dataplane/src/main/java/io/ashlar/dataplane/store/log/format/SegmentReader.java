@@ -6,6 +6,7 @@ import io.ashlar.dataplane.store.file.ByteSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the records of one segment sequentially, through a buffer. */
@@ -66,7 +67,7 @@ public final class SegmentReader {
         byte[] stored = new byte[Blocks.SIZE];
         long from = at + RecordFrame.payloadOffset(frame.bodyBytes());
         int total = 0;
-        for (PayloadBlock block : PayloadBlock.of(frame.record())) {
+        for (PayloadBlock block : frame.blocks()) {
             ByteBuffer found = bytes(from + block.offset(), block.length());
             if (found.remaining() < block.length()) {
                 return false;
@@ -75,9 +76,27 @@ public final class SegmentReader {
             if (!BlockCodec.isIntact(stored, 0, block.length(), block.checksum())) {
                 return false;
             }
-            total += block.length();
+            total += block.length() + frame.tagBytes();
         }
         return total == frame.payloadBytes();
+    }
+
+    /** Returns the blocks of a change without their tags; empty if any is unreadable or damaged. */
+    public Optional<byte[]> changedBlocks(RecordFrame frame, long at) throws IOException {
+        List<PayloadBlock> blocks = frame.blocks();
+        byte[] bytes = new byte[blocks.size() << Blocks.SHIFT];
+        long from = at + RecordFrame.payloadOffset(frame.bodyBytes());
+        for (int i = 0; i < blocks.size(); i++) {
+            ByteBuffer found = bytes(from + blocks.get(i).offset(), Blocks.SIZE);
+            if (found.remaining() < Blocks.SIZE) {
+                return Optional.empty();
+            }
+            found.get(bytes, i << Blocks.SHIFT, Blocks.SIZE);
+            if (Checksum.ofBlock(bytes, i << Blocks.SHIFT) != blocks.get(i).checksum()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(bytes);
     }
 
     private int copy(long at, byte[] target) throws IOException {

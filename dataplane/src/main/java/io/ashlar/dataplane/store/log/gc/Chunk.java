@@ -116,7 +116,7 @@ final class Chunk {
     private void add(RecordFrame frame, long at, boolean inOrder) {
         long payloadAt = at + RecordFrame.payloadOffset(frame.bodyBytes());
         int blockBytes = 0;
-        for (PayloadBlock block : PayloadBlock.of(frame.record())) {
+        for (PayloadBlock block : frame.blocks()) {
             blocks.add(
                     new Block(
                             frame.record().owner(),

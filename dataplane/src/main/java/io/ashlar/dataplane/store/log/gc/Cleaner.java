@@ -154,14 +154,19 @@ public final class Cleaner {
      * none.
      */
     public boolean pick(double full) {
-        if (!mayPick(full)) {
-            return false;
-        }
+        return mayPick(full) && pickBefore(Long.MAX_VALUE, full);
+    }
+
+    /** Like {@link #pick}, among the segments before a generation. */
+    boolean pickBefore(long generation, double full) {
         long now = tail.position().generation();
         int best = -1;
-        double bestScore = 0;
+        double bestScore = -1;
         for (int i = 0; i < device.segments.count(); i++) {
-            double score = device.segments.cleanable(i, now, full) ? score(i, now) : 0;
+            double score =
+                    device.segments.cleanable(i, Math.min(now, generation), full)
+                            ? score(i, now)
+                            : -1;
             if (score > bestScore) {
                 best = i;
                 bestScore = score;

@@ -7,6 +7,7 @@ import io.ashlar.dataplane.store.log.task.IncrementalJobs;
 import io.ashlar.dataplane.store.log.task.IoTaskRunner;
 import io.ashlar.dataplane.store.log.write.Appender;
 import io.ashlar.dataplane.store.log.write.Checkpoint;
+import io.ashlar.dataplane.store.log.write.Durability;
 import io.ashlar.dataplane.store.log.write.LogTail;
 import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class Housekeeping {
     private final Checkpoint checkpoint;
     private final Cleaner cleaner;
     private final Compaction compaction;
+    private final TagConversion conversion;
     private final Appender appender;
     private final long checkpointBytes;
 
@@ -74,6 +76,7 @@ public final class Housekeeping {
             SpacePolicy space,
             Checkpoint checkpoint,
             Appender appender,
+            Durability durability,
             IoTaskRunner ioTasks,
             long checkpointBytes) {
         this.device = device;
@@ -84,11 +87,16 @@ public final class Housekeeping {
         this.cleaner =
                 new Cleaner(device, tail, appender, ioTasks, CHUNK_BYTES, space::stopsCleaning);
         this.compaction = new Compaction(device.segments, tail, space, cleaner);
+        this.conversion = new TagConversion(device, tail, space, durability, cleaner);
         this.checkpointBytes = checkpointBytes;
     }
 
     public Compaction compaction() {
         return compaction;
+    }
+
+    public TagConversion conversion() {
+        return conversion;
     }
 
     /** Returns the bytes that the cleaner has moved. */
@@ -159,7 +167,8 @@ public final class Housekeeping {
                 || checkpoint.storing()
                 || (cleaner.active() && space.isVeryShort() && !yieldsToWrites())
                 || cleans()
-                || compacts();
+                || compacts()
+                || converts();
     }
 
     private boolean cleans() {
@@ -183,6 +192,10 @@ public final class Housekeeping {
 
     private boolean compacts() {
         return compaction.busy() && !checkpoint.running();
+    }
+
+    private boolean converts() {
+        return conversion.busy() && !checkpoint.running();
     }
 
     /** Returns whether background work can still free space, without a further delete or trim. */
@@ -276,8 +289,12 @@ public final class Housekeeping {
             gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : space.worthCleaningUtilization());
         } else if (cleans()) {
             payDebt();
-        } else if (compacts() && compaction.step(() -> progressed() ? emptied() : 0)) {
-            begin();
+        } else if (compacts()) {
+            if (compaction.step(() -> progressed() ? emptied() : 0)) {
+                begin();
+            }
+        } else if (converts()) {
+            conversion.step();
         }
     }
 

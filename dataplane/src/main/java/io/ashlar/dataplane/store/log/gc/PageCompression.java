@@ -6,6 +6,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.log.format.BlockCodec;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
+import io.ashlar.dataplane.store.log.format.BlockTag;
 import io.ashlar.dataplane.store.log.format.LogRecord;
 import io.ashlar.dataplane.store.log.read.BlockRead;
 import io.ashlar.dataplane.store.log.state.Device;
@@ -111,7 +112,7 @@ final class PageCompression implements IoTask {
     long maxLogBytes() {
         long bytes = (2L + Math.min(versions.size(), mirror.versions.maps().size())) * Blocks.SIZE;
         for (byte[] stored : encoded) {
-            bytes += stored.length + BlockEntry.BYTES;
+            bytes += stored.length + BlockEntry.BYTES + BlockTag.BYTES;
         }
         return bytes;
     }

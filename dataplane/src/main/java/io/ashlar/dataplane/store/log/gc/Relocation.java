@@ -59,10 +59,12 @@ final class Relocation {
 
     /** Returns whether one more block may not fit into the segment that takes this record. */
     private boolean fillsSegment() {
+        int blocks = body.position() / BlockEntry.BYTES;
         boolean fitsCurrent =
-                tail.paddedBytes(body.position(), payloadBytes) <= tail.remainingBytes();
+                tail.paddedBytes(body.position(), payloadBytes, blocks) <= tail.remainingBytes();
         long more =
-                tail.paddedBytes(body.position() + BlockEntry.BYTES, payloadBytes + Blocks.SIZE);
+                tail.paddedBytes(
+                        body.position() + BlockEntry.BYTES, payloadBytes + Blocks.SIZE, blocks + 1);
         return more > (fitsCurrent ? tail.remainingBytes() : tail.maxRecordBytes());
     }
 

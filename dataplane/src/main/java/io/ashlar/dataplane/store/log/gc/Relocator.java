@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +66,11 @@ final class Relocator {
             }
             return 0;
         }
-        return isTail(mirror, record, entry.at())
-                        && reader.payloadIsIntact(entry.frame(), entry.at())
-                ? moveChange(mirror, entry)
-                : 0;
+        Optional<byte[]> blocks =
+                isTail(mirror, record, entry.at())
+                        ? reader.changedBlocks(entry.frame(), entry.at())
+                        : Optional.empty();
+        return blocks.isPresent() ? moveChange(mirror, record, blocks.get()) : 0;
     }
 
     /** If the map still refers to this record, makes the next checkpoint store a new copy. */
@@ -114,12 +116,7 @@ final class Relocator {
         };
     }
 
-    private long moveChange(MirrorState mirror, Chunk.Entry entry) throws IOException {
-        LogRecord r = entry.frame().record();
-        byte[] payload = new byte[entry.frame().payloadBytes()];
-        if (device.readable.read(ByteBuffer.wrap(payload), entry.payloadAt()) < payload.length) {
-            return 0;
-        }
+    private long moveChange(MirrorState mirror, LogRecord r, byte[] payload) throws IOException {
         appender.append(
                 mirror,
                 new LogRecord(

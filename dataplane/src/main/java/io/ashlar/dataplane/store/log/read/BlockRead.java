@@ -7,11 +7,13 @@ import io.ashlar.dataplane.store.file.ByteSource;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.format.BlockCodec;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
+import io.ashlar.dataplane.store.log.format.BlockTag;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +33,9 @@ public final class BlockRead {
     /** The longest blocking read. Each needs a temporary copy. */
     private static final int MAX_PIECE_BYTES = 256 << 10;
 
+    private static final ValueLayout.OfLong TAG =
+            ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
     /** A run of {@code count} blocks, from block {@code first}, that is contiguous in the log. */
     record Piece(int first, int count, long at, int length) {
         long end() {
@@ -48,6 +53,9 @@ public final class BlockRead {
 
     /** The blocks that have yet to be read. */
     private final boolean[] missing;
+
+    /** For a block whose checksum is in its tag, what that tag is bound to. Usually none. */
+    private @Nullable Long @Nullable [] bindings;
 
     /** Creates a read of {@code count} blocks. Blocks that are not added read as zeros. */
     public BlockRead(ByteSource log, int count) {
@@ -79,6 +87,24 @@ public final class BlockRead {
             lengths[i] = version.storedBytes();
             missing[i] = true;
         }
+    }
+
+    /**
+     * Selects the data for block {@code i} of this read: a version whose checksum is in its {@link
+     * BlockTag}. If the tag does not match, the block counts as bad although it may be intact.
+     */
+    void addTagged(int i, long offset, int storedBytes, long binding) {
+        if (bindings == null) {
+            bindings = new Long[at.length];
+        }
+        bindings[i] = binding;
+        at[i] = offset;
+        lengths[i] = storedBytes;
+        missing[i] = true;
+    }
+
+    private @Nullable Long binding(int i) {
+        return bindings == null ? null : bindings[i];
     }
 
     /** Returns the blocks' log offsets, with 0 for a block without data. */
@@ -116,12 +142,16 @@ public final class BlockRead {
     }
 
     private long end(int i) {
-        return at[i] + lengths[i];
+        return at[i] + lengths[i] + (binding(i) == null ? 0 : BlockTag.BYTES);
     }
 
     /** Returns whether the next block is missing, and follows this one in the log. */
     private boolean continues(int i) {
-        return i + 1 < at.length && missing[i + 1] && at[i + 1] == end(i);
+        if (i + 1 == at.length || !missing[i + 1]) {
+            return false;
+        }
+        long gap = at[i + 1] - at[i] - lengths[i];
+        return gap == 0 || gap == BlockTag.BYTES;
     }
 
     /** Returns whether every block has been read, whether or not it was valid. */
@@ -152,6 +182,13 @@ public final class BlockRead {
 
     /** Copies or decompresses block {@code i} into the result, and returns whether it is valid. */
     private boolean decode(int i, MemorySegment source, long offset) {
+        if (binding(i) instanceof Long binding) {
+            long tag = source.get(TAG, offset + lengths[i]);
+            if (!BlockTag.matches(tag, binding)) {
+                return false;
+            }
+            checksums[i] = BlockTag.checksum(tag);
+        }
         int to = i << Blocks.SHIFT;
         if (lengths[i] < Blocks.SIZE) {
             byte[] stored = source.asSlice(offset, lengths[i]).toArray(ValueLayout.JAVA_BYTE);

@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>This argument does not rely on checksums, but they are still verified (protocol.md, guarantee
- * P10). The device thread handles checksum mismatches and lost blocks.
+ * P10), with the block's tag if only its location is in memory. The device thread handles checksum
+ * mismatches and lost blocks.
  */
 public final class FastPathReads implements AutoCloseable {
 

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log.read;
 
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
@@ -7,9 +8,11 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.FetchedPage;
+import io.ashlar.dataplane.store.log.state.LocationPage;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.lang.invoke.VarHandle;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +64,11 @@ final class Lookup {
         if (page == null && fetched != null) {
             page = fetched.peek(mirror.map).orElse(null);
         }
-        if (page != null && query.cut().isPresent()) {
+        if (page == null) {
+            LocationPage located = mirror.map.locations((int) (block / Blocks.PER_PAGE));
+            return located != null && add(i, located);
+        }
+        if (query.cut().isPresent()) {
             page = mirror.versions.peekAsOf(page, block, query.cut().get().at().seq());
         }
         if (page == null) {
@@ -70,6 +77,25 @@ final class Lookup {
         read.add(i, page, index);
         kinds[i] = page.seq(index) == 0 ? PageImage.ABSENT : page.kind(index);
         return true;
+    }
+
+    /** The page serves a snapshot only if none of its blocks has changed since. */
+    private boolean add(int i, LocationPage page) {
+        if (query.cut().isPresent() && page.newest() > query.cut().get().at().seq()) {
+            return false;
+        }
+        long block = query.range().first() + i;
+        int index = BlockMap.indexOf(block);
+        kinds[i] = page.hasEntry(index) ? page.kind(index) : PageImage.ABSENT;
+        long at = page.at(index);
+        if (at == 0 || query.statusOnly()) {
+            return true;
+        }
+        OptionalLong binding = device.segments.tagBinding(at, page.map().owner().mirror(), block);
+        int encodedBytes = page.encodedBytes(index);
+        binding.ifPresent(bound ->
+                read.addTagged(i, at, encodedBytes == 0 ? Blocks.SIZE : encodedBytes, bound));
+        return binding.isPresent();
     }
 
     BlockRead read() {

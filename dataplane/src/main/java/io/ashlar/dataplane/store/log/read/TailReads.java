@@ -14,7 +14,6 @@ import io.ashlar.dataplane.store.log.format.SegmentReader;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,15 +76,10 @@ public final class TailReads {
                         device.segments.start(segment) + device.segments.segmentBytes(),
                         device.segments.salt(segment));
         Optional<RecordFrame> found = reader.record(at);
-        if (found.isEmpty() || !reader.payloadIsIntact(found.get(), at)) {
-            return Optional.empty();
-        }
-        RecordFrame frame = found.get();
-        byte[] bytes = new byte[frame.payloadBytes()];
-        long payloadAt = at + RecordFrame.payloadOffset(frame.bodyBytes());
-        return device.readable.read(ByteBuffer.wrap(bytes), payloadAt) < bytes.length
+        return found.isEmpty()
                 ? Optional.empty()
-                : Optional.of(write(frame.record(), bytes));
+                : reader.changedBlocks(found.get(), at)
+                        .map(bytes -> write(found.get().record(), bytes));
     }
 
     private static JournalRecord.Write write(LogRecord record, byte[] bytes) {

@@ -92,6 +92,16 @@ public final class Device implements AutoCloseable {
         this.cache = new MapPageCache(mapMemory, mapPages); // last, because it must be closed
     }
 
+    /** Returns whether the maps exceed the device's share of the cache, and locations can help. */
+    public boolean needsLocations() {
+        return cache.locations().isEnabled() && segments.mapPages() > cache.share();
+    }
+
+    /** Returns the number of map pages of current versions. */
+    public long mapPagesOfMirrors() {
+        return mirrors.values().stream().mapToLong(mirror -> mirror.map.used()).sum();
+    }
+
     /** Builds the device table from the current state. */
     public DeviceTable table(boolean clean, boolean syncFailed, long end) {
         List<MirrorRow> rows = new ArrayList<>();

@@ -31,6 +31,11 @@ public final class LocationCache implements AutoCloseable {
         return memory.isEnabled();
     }
 
+    /** Returns whether a further page would have to replace another. */
+    public boolean isFull() {
+        return memory.isFull();
+    }
+
     /** Returns the number of pages. Thread-safe. */
     public int size() {
         return size;

@@ -42,6 +42,10 @@ public final class LocationMemory {
         return limit > 0;
     }
 
+    synchronized boolean isFull() {
+        return used == limit;
+    }
+
     synchronized void join() {
         devices++;
     }

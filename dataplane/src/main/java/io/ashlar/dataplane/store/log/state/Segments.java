@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log.state;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.log.format.BlockTag;
 import io.ashlar.dataplane.store.log.format.MapRoot;
 import io.ashlar.dataplane.store.log.format.Superblock;
 import java.lang.invoke.MethodHandles;
@@ -9,21 +10,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.IntConsumer;
 
 /**
  * The segment usage table. It records which segments are in use, their generations (a number that
  * changes each time a segment is reused), and how much live data each holds. Segment {@code i}
  * starts at offset {@code i * segmentBytes} in the log file. Runs on the device thread, except for
- * {@link #generationAt}.
+ * {@link #generationAt} and {@link #tagBinding}.
  */
 public final class Segments {
 
     private static final VarHandle GENERATION = MethodHandles.arrayElementVarHandle(long[].class);
 
     /**
-     * What a compressed block may need for its entry and a record header, once it has been moved
-     * alone.
+     * What a compressed block may need for its tag, its entry and a record header, once it has been
+     * moved alone.
      */
     private static final int COMPRESSED_OVERHEAD = 128;
 
@@ -96,6 +98,9 @@ public final class Segments {
     /** The highest generation that has ever been on the disk. */
     private long highestGeneration;
 
+    /** See {@link MapRoot#taggedFrom}. */
+    private volatile long taggedFrom = MapRoot.UNTAGGED;
+
     private final SegmentSummary summary;
 
     public Segments(Superblock superblock) {
@@ -163,9 +168,31 @@ public final class Segments {
     /** Returns the generation of the segment at a log offset, or 0 for offset 0. Thread-safe. */
     public long generationAt(long at) {
         // A reader that races with an eviction may have an offset from another device's map page.
-        return at == 0 || of(at) >= generations.length
+        int segment = of(at);
+        return at == 0 || segment >= generations.length
                 ? 0
-                : (long) GENERATION.getAcquire(generations, of(at));
+                : (long) GENERATION.getAcquire(generations, segment);
+    }
+
+    /**
+     * Returns what the tag of a block at a log offset is bound to; empty if its segment may have
+     * blocks without tags. Other threads must check afterwards that the segment was not reused.
+     */
+    public OptionalLong tagBinding(long at, long mirror, long block) {
+        long generation = generationAt(at);
+        return generation < taggedFrom
+                ? OptionalLong.empty()
+                : OptionalLong.of(BlockTag.binding(salts[of(at)], generation, at, mirror, block));
+    }
+
+    /** See {@link MapRoot#taggedFrom}. */
+    public long taggedFrom() {
+        return taggedFrom;
+    }
+
+    /** Records that the blocks in segments of this and all later generations have tags. */
+    public void tagFrom(long generation) {
+        taggedFrom = Math.min(taggedFrom, generation);
     }
 
     public long salt(int segment) {
@@ -285,6 +312,7 @@ public final class Segments {
             savedBytes += use.saved();
             maps[use.index()] = use.maps();
         }
+        tagFrom(root.taggedFrom());
         checkpointed(root);
     }
 

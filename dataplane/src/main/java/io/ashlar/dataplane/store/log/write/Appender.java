@@ -23,7 +23,7 @@ public final class Appender {
 
     public void append(MirrorState mirror, LogRecord record, byte[] payload) throws IOException {
         checkpoint.prepare(mirror, record);
-        Replay.apply(mirror, record, tail.append(record, payload));
+        Replay.apply(mirror, record, tail.append(record, payload), tail.tagBytes());
         changes++;
     }
 

@@ -191,7 +191,8 @@ public final class Checkpoint {
                     subject.image.with(
                             subject.maps.stream().map(map -> map.index().list()).toList()));
         }
-        return new MapRoot(position, device.segments.uses(live, saved), images);
+        return new MapRoot(
+                position, device.segments.uses(live, saved), images, device.segments.taggedFrom());
     }
 
     private void finished(MapRoot root) {

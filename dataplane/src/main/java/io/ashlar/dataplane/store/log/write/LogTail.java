@@ -3,9 +3,12 @@ package io.ashlar.dataplane.store.log.write;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.WriteBehind;
+import io.ashlar.dataplane.store.log.format.BlockTag;
+import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.LogPosition;
 import io.ashlar.dataplane.store.log.format.LogRecord;
 import io.ashlar.dataplane.store.log.format.Owner;
+import io.ashlar.dataplane.store.log.format.PayloadBlock;
 import io.ashlar.dataplane.store.log.format.QueuedMark;
 import io.ashlar.dataplane.store.log.format.RecordFrame;
 import io.ashlar.dataplane.store.log.format.RecordType;
@@ -15,6 +18,8 @@ import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.Segments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -49,6 +54,7 @@ public final class LogTail {
             new LogRecord(
                     RecordType.ZERO, true, new Owner(1, 0), Position.START, 0, 1, 0, new byte[0]);
 
+    private final Device device;
     private final Superblock superblock;
     private final DeviceFile log;
     private final DeviceFile mark;
@@ -57,6 +63,8 @@ public final class LogTail {
     private final LongSupplier salts;
     private final BatchMemory memory;
     private final CacheBypass bypass = new CacheBypass();
+    private final ByteBuffer tag =
+            ByteBuffer.allocate(BlockTag.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final int aheadBytes;
     private final long firstNumber;
 
@@ -73,7 +81,10 @@ public final class LogTail {
     private long prepared = Long.MAX_VALUE;
     private volatile long unwritten = Long.MAX_VALUE;
 
-    private record Staged(LogRecord record, int payloadBytes, int start, int bytes, long number) {}
+    private record Staged(Framed record, int start, int bytes, long number) {}
+
+    /** A record with the length of its payload in the log, and the blocks that get a tag. */
+    private record Framed(LogRecord record, int payloadBytes, List<PayloadBlock> tagged) {}
 
     /** Creates a writer that continues the log at {@code from}, by default in a new segment. */
     public LogTail(
@@ -83,6 +94,7 @@ public final class LogTail {
             int aheadBytes,
             boolean directWrites,
             LogPosition from) {
+        this.device = device;
         this.superblock = device.superblock;
         this.log = device.log;
         this.mark = device.mark;
@@ -170,22 +182,33 @@ public final class LogTail {
         return bufferAt + buffer.position();
     }
 
-    /** Returns a record's maximum length, with padding to a sector boundary. */
-    public long paddedBytes(int bodyBytes, int payloadBytes) {
+    /** Returns the bytes that follow each block of a new record. */
+    int tagBytes() {
+        return device.version >= DeviceTable.TAGS ? BlockTag.BYTES : 0;
+    }
+
+    /** Returns a record's maximum length, with tags and with padding to a sector boundary. */
+    public long paddedBytes(int bodyBytes, int payloadBytes, int blocks) {
         long unit = superblock.unit();
-        return (RecordFrame.unpadded(bodyBytes, payloadBytes) + unit - 1) / unit * unit;
+        long bytes = RecordFrame.unpadded(bodyBytes, payloadBytes + blocks * tagBytes());
+        return (bytes + unit - 1) / unit * unit;
     }
 
     /**
      * Appends a record and returns its offset. Starts a new segment if necessary; the caller must
      * ensure that one is free.
+     *
+     * @param payload the payload without tags
      */
     long append(LogRecord record, byte[] payload) throws IOException {
-        long padded = paddedBytes(record.body().length, payload.length);
+        List<PayloadBlock> tagged = tagBytes() == 0 ? List.of() : PayloadBlock.of(record, 0);
+        Framed framed = new Framed(record, payload.length + tagged.size() * tagBytes(), tagged);
+        long padded = paddedBytes(record.body().length, payload.length, tagged.size());
         if (padded > remainingBytes()) {
             nextSegment();
         }
-        int bytes = Math.toIntExact(RecordFrame.unpadded(record.body().length, payload.length));
+        int bytes =
+                Math.toIntExact(RecordFrame.unpadded(record.body().length, framed.payloadBytes()));
         if (padded > buffer.remaining()) {
             flushBefore(padded);
         }
@@ -199,53 +222,72 @@ public final class LogTail {
         long at = end();
         unwritten = bufferAt; // publish before any map points here
         if (padded > buffer.remaining()) {
-            stream(record, payload, (int) padded);
+            stream(framed, payload, (int) padded);
         } else {
-            last = Optional.of(stage(record, payload, bytes));
+            last = Optional.of(stage(framed, payload, bytes));
         }
         number++;
         previousEnd = number;
         return at;
     }
 
-    private Staged stage(LogRecord record, byte[] payload, int bytes) {
+    private Staged stage(Framed framed, byte[] payload, int bytes) throws IOException {
         int start = buffer.position();
-        header(record, payload.length, bytes, number);
-        buffer.put(record.body());
-        zeros(start + RecordFrame.payloadOffset(record.body().length) - buffer.position());
-        buffer.put(payload);
-        return new Staged(record, payload.length, start, bytes, number);
-    }
-
-    private void header(LogRecord record, int payloadBytes, int recordBytes, long number) {
-        RecordFrame.encode(
-                buffer, record, segments.salt(segment), number, durable, payloadBytes, recordBytes);
+        put(framed, payload, bytes);
+        return new Staged(framed, start, bytes, number);
     }
 
     /** Writes a record that is longer than the buffer in pieces. The buffer must be empty. */
-    private void stream(LogRecord record, byte[] payload, int padded) throws IOException {
+    private void stream(Framed framed, byte[] payload, int padded) throws IOException {
         long end = end() + padded;
-        header(record, payload.length, padded, number);
-        pass(record.body());
-        int gap =
-                RecordFrame.payloadOffset(record.body().length)
-                        - RecordFrame.HEADER
-                        - record.body().length;
-        pass(new byte[gap]);
-        pass(payload);
-        pass(new byte[(int) (end - end())]);
+        put(framed, payload, padded);
+        int padding = (int) (end - end());
+        put(new byte[padding], 0, padding);
         writeOut();
     }
 
-    private void pass(byte[] bytes) throws IOException {
-        int done = 0;
-        while (done < bytes.length) {
-            int n = Math.min(buffer.remaining(), bytes.length - done);
-            buffer.put(bytes, done, n);
-            done += n;
+    private void header(Framed framed, int recordBytes, long number) {
+        RecordFrame.encode(
+                buffer,
+                framed.record,
+                segments.salt(segment),
+                number,
+                durable,
+                !framed.tagged.isEmpty(),
+                framed.payloadBytes(),
+                recordBytes);
+    }
+
+    private void put(Framed framed, byte[] payload, int recordBytes) throws IOException {
+        byte[] body = framed.record.body();
+        header(framed, recordBytes, number);
+        put(body, 0, body.length);
+        put(ZEROS, 0, RecordFrame.payloadOffset(body.length) - RecordFrame.HEADER - body.length);
+        if (framed.tagged.isEmpty()) {
+            put(payload, 0, payload.length);
+        }
+        for (PayloadBlock block : framed.tagged) {
+            long binding =
+                    BlockTag.binding(
+                            segments.salt(segment),
+                            segments.generation(segment),
+                            end(),
+                            framed.record.owner().mirror(),
+                            block.number());
+            put(payload, block.offset(), block.length());
+            put(tag.putLong(0, BlockTag.of(binding, block.checksum())).array(), 0, BlockTag.BYTES);
+        }
+    }
+
+    /** Writes the buffer out whenever it is full. */
+    private void put(byte[] bytes, int from, int length) throws IOException {
+        for (int done = 0; done < length; ) {
             if (!buffer.hasRemaining()) {
                 writeOut();
             }
+            int n = Math.min(buffer.remaining(), length - done);
+            buffer.put(bytes, from + done, n);
+            done += n;
         }
     }
 
@@ -280,7 +322,7 @@ public final class LogTail {
             Staged staged = last.orElseThrow();
             int end = buffer.position();
             buffer.limit(buffer.capacity()).position(staged.start);
-            header(staged.record, staged.payloadBytes, staged.bytes + gap, staged.number);
+            header(staged.record, staged.bytes + gap, staged.number);
             buffer.position(end);
             zeros(gap);
         }
@@ -385,6 +427,9 @@ public final class LogTail {
                         number,
                         durable);
         segments.use(next, header.generation(), header.salt());
+        if (tagBytes() > 0) {
+            segments.tagFrom(header.generation());
+        }
         segment = next;
         previous = header.generation();
         bufferAt = segments.start(next);

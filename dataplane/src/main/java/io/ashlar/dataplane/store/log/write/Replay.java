@@ -27,21 +27,25 @@ public final class Replay {
 
     private Replay() {}
 
-    /** Applies a record of this mirror that starts at log offset {@code at}. */
-    public static void apply(MirrorState mirror, LogRecord record, long at) {
+    /**
+     * Applies a record of this mirror that starts at log offset {@code at}.
+     *
+     * @param tagBytes the bytes that follow each block in its payload
+     */
+    public static void apply(MirrorState mirror, LogRecord record, long at, int tagBytes) {
         long payloadAt = at + RecordFrame.payloadOffset(record.body().length);
         if (record.type() == RecordType.COPY || record.type() == RecordType.COPY_ZEROS) {
             mirror.versions.publish(false);
         }
         switch (record.type()) {
-            case WRITE -> write(mirror, record, at, payloadAt);
+            case WRITE -> write(mirror, record, at, payloadAt, tagBytes);
             case ZERO -> zero(mirror, record, at);
-            case COPY -> copy(mirror, record, payloadAt);
+            case COPY -> copy(mirror, record, payloadAt, tagBytes);
             case COPY_ZEROS -> copyZeros(mirror, record);
-            case RELOCATE -> relocate(mirror, record, payloadAt);
+            case RELOCATE -> relocate(mirror, record, payloadAt, tagBytes);
             case RESYNC -> resync(mirror, record);
             case REPAIR -> repair(mirror, record, payloadAt);
-            case TAIL -> moveTail(mirror, record, at, payloadAt);
+            case TAIL -> moveTail(mirror, record, at, payloadAt, tagBytes);
             case MAP_PAGE -> stored(mirror, record, payloadAt);
             case MAP_CHANGES -> storedChanges(mirror, record, payloadAt);
             case MAP_INDEX -> storedIndex(mirror, record, payloadAt);
@@ -54,7 +58,8 @@ public final class Replay {
         mirror.versions.publish(mirror.stale.isEmpty());
     }
 
-    private static void write(MirrorState mirror, LogRecord record, long at, long payloadAt) {
+    private static void write(
+            MirrorState mirror, LogRecord record, long at, long payloadAt, int tagBytes) {
         ByteBuffer checksums = record.fields();
         for (int i = 0; i < record.blocks(); i++) {
             mirror.versions.keep(record.first() + i);
@@ -62,7 +67,7 @@ public final class Replay {
                     record.first() + i,
                     BlockEntry.DATA,
                     record.position().seq(),
-                    payloadAt + ((long) i << Blocks.SHIFT),
+                    payloadAt + (long) i * (Blocks.SIZE + tagBytes),
                     checksums.getInt());
         }
         storedPlain(mirror, record.first(), record.blocks());
@@ -105,7 +110,7 @@ public final class Replay {
     /**
      * A block's last entry is its current version. Earlier entries are old versions for snapshots.
      */
-    private static void copy(MirrorState mirror, LogRecord record, long payloadAt) {
+    private static void copy(MirrorState mirror, LogRecord record, long payloadAt, int tagBytes) {
         if (record.blocks() == 0) {
             return;
         }
@@ -129,7 +134,7 @@ public final class Replay {
                 mirror.map.put(block, version.kind(), version.seq(), at, version.checksum());
                 mirror.stale.remove(new BlockRange(block, 1));
             }
-            next += at == 0 ? 0 : Blocks.SIZE;
+            next += at == 0 ? 0 : Blocks.SIZE + tagBytes;
             before = version.index();
         }
         storedPlain(mirror, base, Blocks.PER_PAGE);
@@ -146,14 +151,15 @@ public final class Replay {
                         record.first() * Blocks.PER_PAGE, record.blocks() * Blocks.PER_PAGE));
     }
 
-    private static void relocate(MirrorState mirror, LogRecord record, long payloadAt) {
+    private static void relocate(
+            MirrorState mirror, LogRecord record, long payloadAt, int tagBytes) {
         ByteBuffer body = record.fields();
         long next = payloadAt;
         for (int i = 0; i < record.blocks(); i++) {
             BlockEntry entry = BlockEntry.read(body);
             boolean data = entry.kind() == BlockEntry.DATA;
             mirror.move(record.first() * Blocks.PER_PAGE + entry.index(), entry, data ? next : 0);
-            next += entry.storedBytes();
+            next += data ? entry.storedBytes() + tagBytes : 0;
         }
     }
 
@@ -227,12 +233,13 @@ public final class Replay {
                 record.first(), BlockEntry.DATA, record.position().seq(), payloadAt, checksum);
     }
 
-    private static void moveTail(MirrorState mirror, LogRecord record, long at, long payloadAt) {
+    private static void moveTail(
+            MirrorState mirror, LogRecord record, long at, long payloadAt, int tagBytes) {
         long seq = record.position().seq();
         mirror.tail.move(seq, entry(record, at));
         ByteBuffer checksums = record.fields();
         for (int i = 0; checksums.hasRemaining(); i++) {
-            long to = payloadAt + ((long) i << Blocks.SHIFT);
+            long to = payloadAt + (long) i * (Blocks.SIZE + tagBytes);
             long block = record.first() + i;
             mirror.versions.move(
                     block,

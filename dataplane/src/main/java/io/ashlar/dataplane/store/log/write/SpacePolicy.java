@@ -42,7 +42,7 @@ public final class SpacePolicy {
      */
     private static final long LARGEST_MARGIN = 512L << 20;
 
-    /** The log bytes needed to move a block: its data, its entry and its share of a header. */
+    /** The log bytes needed to move a block: its data, tag and entry, and a header. */
     private static final long BLOCK_COST = Blocks.SIZE + 128;
 
     /** The log bytes that an index part needs in addition to its entries. */

@@ -74,7 +74,8 @@ class SegmentSummaryTest {
                 segments.cleaned(segment, cleaned[segment]);
             } else if (action == 2) {
                 LogPosition position = new LogPosition(Math.max(0, now - 6), 0, 1);
-                segments.checkpointed(new MapRoot(position, List.of(), List.of()));
+                segments.checkpointed(
+                        new MapRoot(position, List.of(), List.of(), MapRoot.UNTAGGED));
             } else {
                 counts[kind][segment] += change;
                 switch (kind) {

@@ -1,0 +1,95 @@
+package io.ashlar.dataplane.store.log.gc;
+
+import io.ashlar.dataplane.store.log.format.DeviceTable;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.write.Durability;
+import io.ashlar.dataplane.store.log.write.LogTail;
+import io.ashlar.dataplane.store.log.write.SpacePolicy;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the blocks of a device {@link BlockTag}s, once its maps no longer fit into memory. It
+ * raises the format version, so that new records have tags, and then has the cleaner move the live
+ * data out of the older segments. It stores no state of its own, and needs no more space than any
+ * cleaning. Runs on the device thread.
+ */
+public final class TagConversion {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TagConversion.class);
+
+    /** The bytes moved in one step. A client request waits for at most one step. */
+    private static final long STEP_BYTES = 128 << 10;
+
+    private static final int STEPS_PER_SECOND = 256;
+
+    private final Device device;
+    private final LogTail tail;
+    private final SpacePolicy space;
+    private final Durability durability;
+    private final Cleaner cleaner;
+
+    /** The steps left in the current second. */
+    private int steps;
+
+    private boolean begun;
+    private boolean done;
+
+    TagConversion(
+            Device device,
+            LogTail tail,
+            SpacePolicy space,
+            Durability durability,
+            Cleaner cleaner) {
+        this.device = device;
+        this.tail = tail;
+        this.space = space;
+        this.durability = durability;
+        this.cleaner = cleaner;
+    }
+
+    /** Called once a second. */
+    public void tick() {
+        steps = 0;
+        if (done || !device.needsLocations()) {
+            return;
+        }
+        if (device.version < DeviceTable.TAGS) {
+            durability.raiseVersion(DeviceTable.TAGS);
+        } else {
+            steps = STEPS_PER_SECOND;
+        }
+    }
+
+    /** When space is very short, normal cleaning has priority. */
+    boolean busy() {
+        return steps > 0 && !space.isVeryShort() && !cleaner.awaitsRead();
+    }
+
+    void step() throws IOException {
+        steps--;
+        if (cleaner.active()) {
+            cleaner.stepWithoutBlocking(
+                    Math.min(STEP_BYTES, device.segments.segmentBytes() / 4), STEP_BYTES);
+            return;
+        }
+        long taggedFrom = device.segments.taggedFrom();
+        if (tail.position().generation() < taggedFrom) {
+            tail.moveToLowestFree(); // the cleaner takes only closed segments
+            return;
+        }
+        if (cleaner.pickBefore(taggedFrom, space.maxVictimUtilization())) {
+            if (!begun) {
+                LOG.info("device {}: converting to format 6", device.superblock.device());
+            }
+            begun = true;
+            return;
+        }
+        steps = 0;
+        done = space.maxVictimUtilization() >= 1;
+        if (done && begun) {
+            LOG.info("device {}: converted to format 6", device.superblock.device());
+        }
+    }
+}
