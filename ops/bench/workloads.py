@@ -11,7 +11,6 @@ KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
 BLOCK = 4 * KIB
 SMALL_VOLUMES, SMALL_BYTES = 16, 32 * MIB
 SPARSE_BYTES = 32 * GIB
-SPARSE_MAP_BYTES = SPARSE_BYTES // 256
 CLONE_DEPTH = 3
 COMPRESSION_SECONDS = 120
 
@@ -27,8 +26,8 @@ class Layout:
     def volume_bytes(self, size: int) -> int:
         return size if self.volumes == 1 else SMALL_BYTES
 
-    def server_options(self) -> list[str]:
-        return []
+    def server_options(self) -> dict[str, int]:
+        return {}
 
     def write(self, cluster: Ashlar, system: System, size: int) -> None:
         if self.fullness:
@@ -44,10 +43,12 @@ class Layout:
 class Sparse(Layout):
     """Full map pages but little data: zeros everywhere, then one block in each MiB."""
 
-    cached_share: float = 1  # of the block map
+    memory_gib: int = 8  # for each TiB of data
 
-    def server_options(self) -> list[str]:
-        return [f"--map-memory={int(SPARSE_MAP_BYTES * self.cached_share)}"]
+    def server_options(self) -> dict[str, int]:
+        """Returns a server's defaults for that much memory."""
+        memory = SPARSE_BYTES * self.memory_gib // 1024
+        return {"--map-memory": memory // 8, "--location-memory": memory * 3 // 16}
 
     def write(self, cluster: Ashlar, system: System, size: int) -> None:
         cluster.add_volume(system, 0, SPARSE_BYTES, "blockalign=1m")
@@ -110,8 +111,7 @@ def greedy(volume: int) -> Job:
 
 
 FRAGMENTED, MANY = Layout(overwritten=True), Layout(SMALL_VOLUMES)
-# A server gives its maps an eighth of its memory, and the maps of a TiB take 4 GiB.
-LARGE_SERVER, FEW_MAPS = Sparse(cached_share=1 / 4), Sparse(cached_share=1 / 16)
+LARGE_SERVER, FEW_MAPS = Sparse(memory_gib=8), Sparse(memory_gib=2)
 LONG_READER = [Job("read", MIB, 8)]
 READER, DEEP_READER = [Job("randread", BLOCK, 1)], [Job("randread", BLOCK, 32)]
 WRITER, DEEP_WRITER = [Job("randwrite", BLOCK, 1)], [Job("randwrite", BLOCK, 32)]
@@ -144,7 +144,7 @@ WORKLOADS = {
         "random-read-32 with 8 GiB of memory for each TiB of data", LARGE_SERVER, DEEP_READER),
     "large-server-write": Workload("the same for write-32", LARGE_SERVER, DEEP_WRITER),
     "map-miss-read-1": Workload(
-        "random-read-1 with 1/16 of the block map in memory", FEW_MAPS, READER),
+        "random-read-1 with 2 GiB of memory for each TiB of data", FEW_MAPS, READER),
     "map-miss-read-32": Workload("the same for random-read-32", FEW_MAPS, DEEP_READER),
     "map-miss-mixed-32": Workload("the same for mixed-32", FEW_MAPS, [mixed(32)]),
     "map-miss-write-32": Workload("the same for write-32", FEW_MAPS, DEEP_WRITER),

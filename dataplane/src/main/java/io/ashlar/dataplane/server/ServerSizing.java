@@ -17,6 +17,12 @@ public final class ServerSizing {
      */
     private static final int MAP_BYTES_PER_HEAP_BYTE = 8;
 
+    /** With the locations, they may take this many sixteenths: enough for 8 GiB for each TiB. */
+    private static final int SIXTEENTHS_WITH_LOCATIONS = 5;
+
+    /** The objects of the pages of locations then fill less than a quarter of the heap. */
+    private static final int LOCATION_BYTES_PER_HEAP_BYTE = 13;
+
     private static final Duration SCRUB_ROUND = Duration.ofDays(4);
     private static final long MAX_SCRUB_RATE = 128L << 20;
 
@@ -24,8 +30,24 @@ public final class ServerSizing {
 
     /** Returns the default share of each device in the block map cache in this process. */
     public static long mapBytes(int devices) {
-        long memoryBytes = Long.getLong(MEMORY_PROPERTY, 0) << 20;
-        return mapBytes(memoryBytes, Runtime.getRuntime().maxMemory(), devices);
+        return mapBytes(memoryBytes(), Runtime.getRuntime().maxMemory(), devices);
+    }
+
+    private static long memoryBytes() {
+        return Long.getLong(MEMORY_PROPERTY, 0) << 20;
+    }
+
+    /** Returns the default memory for block locations in this process. */
+    static long locationBytes(int devices) {
+        return locationBytes(memoryBytes(), Runtime.getRuntime().maxMemory(), devices);
+    }
+
+    static long locationBytes(long memoryBytes, long heapBytes, int devices) {
+        long pages = Math.max(memoryBytes / MEMORY_DIVISOR, devices * ServerConfig.DEFAULT_MAP);
+        return Math.clamp(
+                memoryBytes / 16 * SIXTEENTHS_WITH_LOCATIONS - pages,
+                0,
+                heapBytes * LOCATION_BYTES_PER_HEAP_BYTE);
     }
 
     static long mapBytes(long memoryBytes, long heapBytes, int devices) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
@@ -77,6 +78,7 @@ import io.ashlar.dataplane.server.recovery.RollbackReports;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
+import io.ashlar.dataplane.store.log.DeviceOpener;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.dataplane.store.log.StoredSize;
 import io.ashlar.metadata.api.Answer;
@@ -152,6 +154,7 @@ public final class StorageServer implements AutoCloseable {
             ServerConfig config,
             MetadataClient client,
             Metrics metrics,
+            long locationBytes,
             Deque<AutoCloseable> parts) {
         this.parts = parts;
         this.config = config;
@@ -171,8 +174,7 @@ public final class StorageServer implements AutoCloseable {
                 closing(
                         new OpenDevices(
                                 config.devices().stream().map(StorageServer::deviceConfig).toList(),
-                                cluster,
-                                config.logOptions(),
+                                new DeviceOpener(cluster, config.logOptions(), locationBytes),
                                 new KnownDevices(config.directory())));
         Endpoint endpoint =
                 new Endpoint(
@@ -505,9 +507,16 @@ public final class StorageServer implements AutoCloseable {
      * @throws StorageException if the server cannot start; nothing is left running
      */
     public static StorageServer start(ServerConfig config, MetadataClient client, Metrics metrics) {
+        return start(config, client, metrics, 0);
+    }
+
+    /** Like the other method, with {@link MapCacheSizes#locationBytes memory for locations}. */
+    @Internal
+    public static StorageServer start(
+            ServerConfig config, MetadataClient client, Metrics metrics, long locationBytes) {
         Deque<AutoCloseable> parts = new ArrayDeque<>();
         try {
-            return new StorageServer(config, client, metrics, parts);
+            return new StorageServer(config, client, metrics, locationBytes, parts);
         } catch (RuntimeException e) {
             Closing.all(parts);
             throw e;

@@ -1,10 +1,17 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.server.ServerConfig.Scrub;
+import io.ashlar.dataplane.store.log.state.LocationMemory;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerSizingTest {
 
@@ -27,6 +34,38 @@ class ServerSizingTest {
     @Test
     void aSmallHeapLimitsTheMapCache() {
         assertEquals(2 * GIB, ServerSizing.mapBytes(256 * GIB, 256 * MIB, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 16, 32, 64, 256})
+    void eightGibibytesForEachTebibyteHoldAllLocations(long gib) {
+        long heap = Math.max(256 * MIB, gib * GIB / 64) / 30 * 29;
+        MapCacheSizes sizes =
+                new MapCacheSizes(
+                        ServerSizing.mapBytes(gib * GIB, heap, 1),
+                        ServerSizing.locationBytes(gib * GIB, heap, 1));
+        assertEquals(sizes, sizes.within(heap, 1, Assertions::fail));
+        long pages = gib / 8 * TIB / MIB - sizes.pageBytes() / 4096;
+        assertTrue(LocationMemory.bytesFor(pages) <= sizes.locationBytes());
+        assertTrue(sizes.locationBytes() <= gib / 8 * 1536 * MIB);
+    }
+
+    @Test
+    void locationsGetNoMemoryIfTheDevicesHaveTakenIt() {
+        assertEquals(0, ServerSizing.locationBytes(32 * GIB, 512 * MIB, 12));
+        assertEquals(0, ServerSizing.locationBytes(0, 4 * GIB, 1));
+    }
+
+    @Test
+    void aHeapThatIsTooSmallReducesTheCachesAndNamesTheSizeThatFits() {
+        MapCacheSizes wanted = new MapCacheSizes(10 * GIB, 27 * GIB);
+        List<String> warnings = new ArrayList<>();
+        assertEquals(
+                new MapCacheSizes(10 * GIB / 8, 27 * GIB / 8),
+                wanted.within(256 * MIB, 2, warnings::add));
+        assertEquals(1, warnings.size());
+        assertTrue(warnings.getFirst().endsWith("-Xmx2151m"), warnings.getFirst());
+        assertEquals(wanted, wanted.within(2151 * MIB / 30 * 29, 2, Assertions::fail));
     }
 
     @Test

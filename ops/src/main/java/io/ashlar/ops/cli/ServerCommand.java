@@ -11,10 +11,10 @@ import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.nbd.AccessFile;
 import io.ashlar.dataplane.nbd.AccessRules;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
+import io.ashlar.dataplane.server.MapCacheSizes;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
-import io.ashlar.dataplane.server.ServerSizing;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.api.Query.ListServers;
@@ -209,6 +209,15 @@ final class ServerCommand implements Runnable {
     private Optional<ByteSize> mapMemory = Optional.empty();
 
     @Option(
+            names = "--location-memory",
+            paramLabel = "SIZE",
+            description =
+                    "The off-heap memory in which all devices together keep the locations of blocks whose maps"
+                            + " are not cached. They need 1.7KiB for each 1MiB of data; 0 keeps none"
+                            + " (default: up to 3/16 of the memory, or 0 with --map-memory).")
+    private Optional<ByteSize> locationMemory = Optional.empty();
+
+    @Option(
             names = "--direct-writes",
             paramLabel = "on|off",
             description =
@@ -252,13 +261,17 @@ final class ServerCommand implements Runnable {
     @Override
     public void run() {
         Preloading.awaitLog();
-        ServerConfig config = config();
+        MapCacheSizes maps =
+                MapCacheSizes.of(Math.max(1, devices.size()), mapMemory, locationMemory);
+        ServerConfig config = config(maps.pageBytes());
         HangupSignal.reads(config.reloadables());
         Scraped endpoint = new Scraped(metrics);
         ServerProcess process =
                 endpoint.start(
                         "not registered with the metadata group yet",
-                        () -> ServerProcess.start(config, session.namedGroup()));
+                        () ->
+                                ServerProcess.start(
+                                        config, session.namedGroup(), maps.locationBytes()));
         var _ = process.replaced().thenRun(() -> System.exit(1));
         CertificateReporter.during(
                 new DaemonName(DaemonName.Kind.SERVER, config.server().name()),
@@ -279,7 +292,7 @@ final class ServerCommand implements Runnable {
                                 process.readiness()));
     }
 
-    private ServerConfig config() {
+    private ServerConfig config(long mapBytes) {
         Path home = directory.orElseThrow(() -> missing("--dir DIR"));
         if (name.isEmpty()) {
             throw missing("--name NAME");
@@ -306,7 +319,7 @@ final class ServerCommand implements Runnable {
                     resyncRate.bytes(),
                     scrub(),
                     security(),
-                    mapBytes(),
+                    mapBytes,
                     new ServerConfig.Advertised(advertisePeer, advertiseNbd),
                     directWrites == OnOff.ON,
                     inlineIo == OnOff.ON,
@@ -322,12 +335,6 @@ final class ServerCommand implements Runnable {
         return scrubRate
                 .map(rate -> new ServerConfig.Scrub(rate.bytes(), automatic.pause()))
                 .orElse(automatic);
-    }
-
-    private long mapBytes() {
-        return mapMemory
-                .map(ByteSize::bytes)
-                .orElseGet(() -> ServerSizing.mapBytes(Math.max(1, devices.size())));
     }
 
     private Security security() {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.daemon;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -52,6 +53,13 @@ public final class ServerProcess implements AutoCloseable {
      * @throws StorageException if the start fails for another reason; nothing is left running
      */
     public static ServerProcess start(ServerConfig config, List<HostPort> group) {
+        return start(config, group, 0);
+    }
+
+    /** Like the other method, with this much memory for block locations. */
+    @Internal
+    public static ServerProcess start(
+            ServerConfig config, List<HostPort> group, long locationBytes) {
         Metrics metrics = new Metrics();
         SharedRegistries.into(metrics); // must precede the creation of the client
         MetadataClient client =
@@ -64,7 +72,7 @@ public final class ServerProcess implements AutoCloseable {
             StorageServer server =
                     startWhenTheGroupServes(
                             config.server().toString(),
-                            () -> StorageServer.start(config, client, metrics),
+                            () -> StorageServer.start(config, client, metrics, locationBytes),
                             delay -> LockSupport.parkNanos(delay.toNanos()));
             return new ServerProcess(metrics, client, server, config.server());
         } catch (RuntimeException e) {

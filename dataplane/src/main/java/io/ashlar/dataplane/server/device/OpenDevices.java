@@ -9,7 +9,6 @@ import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceOpener;
-import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import java.io.IOException;
@@ -47,7 +46,6 @@ public final class OpenDevices implements AutoCloseable {
      */
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
-    private final ClusterId cluster;
     private final DeviceOpener opener;
     private final KnownDevices known;
     private final List<LogStore> stores = new CopyOnWriteArrayList<>();
@@ -66,9 +64,8 @@ public final class OpenDevices implements AutoCloseable {
      *
      * @throws StorageException as described for {@link LogStore#open}
      */
-    public OpenDevices(
-            List<DeviceConfig> devices, ClusterId cluster, LogOptions options, KnownDevices known) {
-        this(devices, cluster, options, known, OPEN_TIMEOUT);
+    public OpenDevices(List<DeviceConfig> devices, DeviceOpener opener, KnownDevices known) {
+        this(devices, opener, known, OPEN_TIMEOUT);
     }
 
     /**
@@ -77,12 +74,10 @@ public final class OpenDevices implements AutoCloseable {
      */
     public OpenDevices(
             List<DeviceConfig> devices,
-            ClusterId cluster,
-            LogOptions options,
+            DeviceOpener opener,
             KnownDevices known,
             Duration openTimeout) {
-        this.cluster = cluster;
-        this.opener = new DeviceOpener(cluster, options);
+        this.opener = opener;
         this.known = known;
         List<Opening> openings = new ArrayList<>();
         try {
@@ -204,7 +199,7 @@ public final class OpenDevices implements AutoCloseable {
 
     private LogStore open(DeviceConfig device) {
         Path path = path(device);
-        formatIfEmpty(path, device, cluster);
+        formatIfEmpty(path, device, opener.cluster());
         return opener.open(path);
     }
 

@@ -162,6 +162,7 @@ public final class DeviceMonitor {
                 use.cleanedBytes(),
                 store.directBytes(),
                 store.mapMisses(),
+                store.locationBytes(),
                 use.syncs(),
                 store.failure().isPresent(),
                 slow,

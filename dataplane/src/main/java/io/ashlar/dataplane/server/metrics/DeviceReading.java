@@ -12,6 +12,8 @@ record DeviceReading(
         @Meaning("Bytes of the log that garbage collection rewrote.") long cleanedBytes,
         @Meaning("Bytes of the log that were written with direct I/O.") long logDirectBytes,
         @Meaning("Block map pages that were needed, but not in the map cache.") long mapCacheMisses,
+        @Meaning("Memory that holds the locations of blocks whose maps are not cached.")
+                long locationBytes,
         @Meaning("How long each sync of the log took.") Latency.Counted sync,
         @Meaning("Whether the device has failed. Its mirrors are then rebuilt elsewhere.")
                 boolean failed,

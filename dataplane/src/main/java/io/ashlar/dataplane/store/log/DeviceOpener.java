@@ -11,12 +11,22 @@ public final class DeviceOpener {
 
     private final ClusterId cluster;
     private final LogOptions options;
-    private final MapMemory mapMemory = new MapMemory();
+    private final MapMemory mapMemory;
 
-    /** Each device adds {@link LogOptions#mapPages} to the cache while it is open. */
-    public DeviceOpener(ClusterId cluster, LogOptions options) {
+    /**
+     * Each device adds {@link LogOptions#mapPages} to the cache while it is open.
+     *
+     * @param locationBytes the memory in which all devices together keep the locations of further
+     *     pages
+     */
+    public DeviceOpener(ClusterId cluster, LogOptions options, long locationBytes) {
+        this.mapMemory = new MapMemory(locationBytes);
         this.cluster = cluster;
         this.options = options;
+    }
+
+    public ClusterId cluster() {
+        return cluster;
     }
 
     /** See {@link LogStore#open(Path, ClusterId, LogOptions)}. */

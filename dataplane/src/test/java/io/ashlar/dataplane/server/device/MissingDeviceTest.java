@@ -14,6 +14,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.log.DeviceFormat;
+import io.ashlar.dataplane.store.log.DeviceOpener;
 import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import java.io.IOException;
@@ -58,8 +59,7 @@ class MissingDeviceTest {
     private OpenDevices open() {
         return new OpenDevices(
                 List.of(new DeviceConfig(device, () -> free, Optional.empty())),
-                CLUSTER,
-                LogOptions.DEFAULT.withMapBytes(1 << 20),
+                new DeviceOpener(CLUSTER, LogOptions.DEFAULT.withMapBytes(1 << 20), 0),
                 new KnownDevices(directory));
     }
 
@@ -185,8 +185,7 @@ class MissingDeviceTest {
         try (OpenDevices opened =
                 new OpenDevices(
                         both,
-                        CLUSTER,
-                        LogOptions.DEFAULT.withMapBytes(1 << 20),
+                        new DeviceOpener(CLUSTER, LogOptions.DEFAULT.withMapBytes(1 << 20), 0),
                         known,
                         Duration.ofSeconds(1))) {
             assertEquals(1, opened.offered().size());

@@ -206,7 +206,7 @@ class MapCacheTest {
 
     @Test
     void concurrentDevicesNeverSeeEachOthersPages(@TempDir Path directory) throws Exception {
-        DeviceOpener opener = new DeviceOpener(Samples.CLUSTER, OPTIONS);
+        DeviceOpener opener = new DeviceOpener(Samples.CLUSTER, OPTIONS, 0);
         List<Callable<Void>> clients = new ArrayList<>();
         for (int seed : new int[] {1000, 2000, 3000}) {
             Path path = Files.createDirectory(directory.resolve("device-" + seed));
