@@ -57,7 +57,8 @@ class System:
     def fio(self, jobs: Sequence[Job], *common: str, seed: int = 1) -> list[Any]:
         """Runs the jobs together. The same seed gives the same requests on every system."""
         # Without refill_buffers, a mixed job writes what it has read, and zeros take no space.
-        lines = ["[global]", "thread", "direct=1", f"randseed={seed}", "refill_buffers", *common]
+        lines = ["[global]", "thread", "direct=1", "refill_buffers",
+                 "randrepeat=0", f"randseed={seed}", *common]  # randrepeat would override the seed
         for number, one in enumerate(jobs):
             lines += [f"[job-{number}]", *self.targets[one.volume, one.hops], *one.lines()]
         file = self.directory / "job.fio"

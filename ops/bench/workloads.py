@@ -26,6 +26,9 @@ class Layout:
     def volume_bytes(self, size: int) -> int:
         return size if self.volumes == 1 else SMALL_BYTES
 
+    def device_bytes(self, size: int) -> int:
+        return size
+
     def server_options(self) -> dict[str, int]:
         return {}
 
@@ -44,6 +47,9 @@ class Sparse(Layout):
     """Full map pages but little data: zeros everywhere, then one block in each MiB."""
 
     memory_gib: int = 8  # for each TiB of data
+
+    def device_bytes(self, size: int) -> int:
+        return 4 * size  # writes replace the zeros
 
     def server_options(self) -> dict[str, int]:
         """Returns a server's defaults for that much memory."""
@@ -114,6 +120,8 @@ FRAGMENTED, MANY = Layout(overwritten=True), Layout(SMALL_VOLUMES)
 LARGE_SERVER, FEW_MAPS = Sparse(memory_gib=8), Sparse(memory_gib=2)
 LONG_READER = [Job("read", MIB, 8)]
 READER, DEEP_READER = [Job("randread", BLOCK, 1)], [Job("randread", BLOCK, 32)]
+# Without this, the writes to a sparse volume would change only one entry of each map page.
+ANYWHERE = [Job("randwrite", BLOCK, 32, ("blockalign=4k",))]
 WRITER, DEEP_WRITER = [Job("randwrite", BLOCK, 1)], [Job("randwrite", BLOCK, 32)]
 WORKLOADS = {
     "sequential-read": Workload(
@@ -142,12 +150,12 @@ WORKLOADS = {
     "clone-read-32": Workload("random-read-32 of a clone at depth 3", Clone(), DEEP_READER),
     "large-server-read": Workload(
         "random-read-32 with 8 GiB of memory for each TiB of data", LARGE_SERVER, DEEP_READER),
-    "large-server-write": Workload("the same for write-32", LARGE_SERVER, DEEP_WRITER),
+    "large-server-write": Workload("the same for write-32", LARGE_SERVER, ANYWHERE),
     "map-miss-read-1": Workload(
         "random-read-1 with 2 GiB of memory for each TiB of data", FEW_MAPS, READER),
     "map-miss-read-32": Workload("the same for random-read-32", FEW_MAPS, DEEP_READER),
     "map-miss-mixed-32": Workload("the same for mixed-32", FEW_MAPS, [mixed(32)]),
-    "map-miss-write-32": Workload("the same for write-32", FEW_MAPS, DEEP_WRITER),
+    "map-miss-write-32": Workload("the same for write-32", FEW_MAPS, ANYWHERE),
     "many-volumes": Workload(
         "16 volumes, 4 KiB, 70 % reads, depth 4 each",
         MANY, [mixed(4, volume) for volume in range(SMALL_VOLUMES)]),
