@@ -10,8 +10,8 @@ import java.util.List;
  */
 public interface BatchReader {
 
-    /** The maximum length of one range, in bytes. */
-    int MAX_RANGE_BYTES = 64 << 10;
+    /** The maximum length of one range, in bytes: a MiB of blocks and what lies between. */
+    int MAX_RANGE_BYTES = (1 << 20) + (64 << 10);
 
     /** A range of the file, with any alignment. */
     record Range(long at, int length) {}

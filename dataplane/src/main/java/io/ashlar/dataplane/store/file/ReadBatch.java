@@ -14,8 +14,8 @@ import java.util.List;
  */
 final class ReadBatch {
 
-    /** Holds a full queue of unaligned 4 KiB ranges on a disk with 4 KiB sectors. */
-    static final int BUFFER_BYTES = ReadQueue.DEPTH * (8 << 10);
+    /** Holds the longest range, unaligned, on a disk with 4 KiB sectors. */
+    static final int BUFFER_BYTES = BatchReader.MAX_RANGE_BYTES + (8 << 10);
 
     private final ReadQueue queue;
     private final int alignment;

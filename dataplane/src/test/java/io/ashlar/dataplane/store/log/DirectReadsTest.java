@@ -137,7 +137,9 @@ final class DirectReadsTest {
     void theLongestShortReadIsSplitIntoRequests() {
         write(10, payload(2, 16));
         CompletableFuture<StoreAnswer> answer = read(16);
+        device.device().readLatency.take();
         assertEquals(4, completeAll());
+        assertEquals(1, device.device().readLatency.take().requests());
         assertEquals(payload(2, 16), data(answer));
     }
 

@@ -192,10 +192,11 @@ final class ScatteredReadsTest {
     }
 
     @Test
-    void longRunsAreSplitIntoRanges() {
+    void eachLongRunIsOneRequest() {
         scatter(1, 16);
         assertContent();
-        assertEquals(8, direct.size());
+        assertEquals(4, direct.size());
+        assertEquals(4, store.takeLatency().reads());
         assertEquals(List.of(), buffered);
     }
 

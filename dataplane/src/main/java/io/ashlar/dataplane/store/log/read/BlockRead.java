@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store.log.read;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.store.file.BatchReader;
 import io.ashlar.dataplane.store.file.ByteSource;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.log.format.BlockCodec;
@@ -30,8 +31,11 @@ public final class BlockRead {
 
     static final int MAX_CACHED_BLOCKS = CachedBytes.MOST / Blocks.SIZE;
 
-    /** The longest blocking read. Each needs a temporary copy. */
-    private static final int MAX_PIECE_BYTES = 256 << 10;
+    private static final int MAX_PIECE_BYTES = BatchReader.MAX_RANGE_BYTES;
+
+    /** Saves a read thread the copy that the JDK makes for a buffer on the heap. */
+    private static final ThreadLocal<ByteBuffer> LONG_PIECE =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(MAX_PIECE_BYTES));
 
     private static final ValueLayout.OfLong TAG =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -170,11 +174,10 @@ public final class BlockRead {
     }
 
     /** Takes the blocks that end within {@code length} bytes; returns the first that does not. */
-    private int take(Piece piece, byte[] source, int length) {
-        MemorySegment segment = MemorySegment.ofArray(source);
+    private int take(Piece piece, MemorySegment source, int length) {
         int i = piece.first;
         for (; i < piece.first + piece.count && end(i) - piece.at <= length; i++) {
-            bad[i] = !decode(i, segment, at[i] - piece.at);
+            bad[i] = !decode(i, source, at[i] - piece.at);
             missing[i] = false; // last, because an allocation above may fail
         }
         return i;
@@ -200,7 +203,11 @@ public final class BlockRead {
 
     /** Reads and verifies a piece if it is cached, and returns whether it was. */
     boolean takeCached(CachedBytes cache, Piece piece) {
-        return cache.read(piece.length, piece.at, found -> take(piece, found, piece.length));
+        return cache.read(piece.length, piece.at, sink(piece));
+    }
+
+    private CachedBytes.Sink sink(Piece piece) {
+        return found -> take(piece, MemorySegment.ofArray(found), piece.length);
     }
 
     /** Takes pieces from the page cache. Returns false at the first that is not cached. */
@@ -215,15 +222,15 @@ public final class BlockRead {
 
     /**
      * Like {@link #runCached}, but starts fetching all pieces that are not cached, so that the disk
-     * reads them concurrently.
+     * reads them concurrently. Long pieces are left to the kernel's readahead.
      */
     boolean fetch(CachedBytes cache) {
-        missingPieces(CachedBytes.MOST).forEach(piece -> fetch(cache, piece));
+        missingPieces(MAX_PIECE_BYTES).forEach(piece -> fetch(cache, piece));
         return isComplete();
     }
 
     private boolean fetch(CachedBytes cache, Piece piece) {
-        return cache.fetch(piece.length, piece.at, found -> take(piece, found, piece.length));
+        return piece.length <= CachedBytes.MOST && cache.fetch(piece.length, piece.at, sink(piece));
     }
 
     /** Reads and verifies the missing blocks, one piece after another. */
@@ -239,7 +246,7 @@ public final class BlockRead {
      */
     public void runConcurrently(CachedBytes cache) throws IOException {
         boolean _ = fetch(cache);
-        for (Piece piece : missingPieces(CachedBytes.MOST)) {
+        for (Piece piece : missingPieces(MAX_PIECE_BYTES)) {
             if (!fetch(cache, piece)) {
                 read(piece);
             }
@@ -248,11 +255,15 @@ public final class BlockRead {
 
     /** Skips an unreadable block, because later ones may be good. */
     private void read(Piece whole) throws IOException {
-        byte[] buffer = new byte[whole.length];
+        ByteBuffer buffer =
+                isShort() || whole.length <= CachedBytes.MOST
+                        ? ByteBuffer.allocate(whole.length)
+                        : LONG_PIECE.get();
         int end = whole.first + whole.count;
         for (int i = whole.first; i < end; i++) {
             Piece rest = new Piece(i, end - i, at[i], (int) (whole.end() - at[i]));
-            i = take(rest, buffer, log.read(ByteBuffer.wrap(buffer, 0, rest.length), rest.at));
+            int length = log.read(buffer.clear().limit(rest.length), rest.at);
+            i = take(rest, MemorySegment.ofBuffer(buffer.clear()), length);
             if (i < end) {
                 bad[i] = true;
                 missing[i] = false;

@@ -56,13 +56,13 @@ public final class DirectReads {
             return;
         }
         boolean cached = cache != null && takeCached(read, cache);
-        List<ReadRange> places = ReadRange.of(read, Integer.MAX_VALUE);
+        List<ReadRange> ranges = ReadRange.of(read, BatchReader.MAX_RANGE_BYTES);
         if (cached) {
             longAdmission.hit();
         }
-        if (places.size() >= MIN_SCATTERED
-                || !(places.isEmpty() || cached || alone || longAdmission.admits())) {
-            fetch(batches.get(), ReadRange.of(read, BatchReader.MAX_RANGE_BYTES));
+        if (ranges.size() >= MIN_SCATTERED
+                || !(ranges.isEmpty() || cached || alone || longAdmission.admits())) {
+            fetch(batches.get(), ranges);
         }
     }
 
@@ -118,7 +118,7 @@ public final class DirectReads {
         if (reader.isEmpty()) {
             return false;
         }
-        Fetch fetch = new Fetch(ranges.size(), sink, then);
+        Fetch fetch = new Fetch(ranges, sink, then);
         inFlight.incrementAndGet();
         for (int i = 0; i < ranges.size(); i++) {
             if (!start(loop, ranges.get(i), fetch, i)) {
@@ -146,10 +146,18 @@ public final class DirectReads {
         private final Runnable then;
         private final long startNanos = System.nanoTime();
         private int left;
+
+        /** Ranges that continue each other count as one request in the disk's latency. */
+        private int places = 1;
+
         private int succeeded;
 
-        Fetch(int ranges, ObjIntConsumer<MemorySegment> sink, Runnable then) {
-            this.left = ranges;
+        Fetch(List<LogRange> ranges, ObjIntConsumer<MemorySegment> sink, Runnable then) {
+            this.left = ranges.size();
+            for (int i = 1; i < ranges.size(); i++) {
+                long gap = ranges.get(i).at() - ranges.get(i - 1).at() - ranges.get(i - 1).length();
+                places += Math.abs(gap) > ReadRange.MAX_GAP ? 1 : 0;
+            }
             this.sink = sink;
             this.then = then;
         }
@@ -170,7 +178,7 @@ public final class DirectReads {
         private void finish() {
             try {
                 if (succeeded > 0) {
-                    latency.batchEnded(succeeded, startNanos);
+                    latency.batchEnded(Math.min(places, succeeded), startNanos);
                 }
                 then.run();
             } finally {

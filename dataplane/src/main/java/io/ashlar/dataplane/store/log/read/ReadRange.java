@@ -10,7 +10,7 @@ import java.util.List;
 record ReadRange(BlockRead read, List<Piece> pieces) {
 
     /** Pieces that are at most this many bytes apart are read together. */
-    private static final int MAX_GAP = 4096;
+    static final int MAX_GAP = 4096;
 
     /** Covers the missing blocks of a read with ranges of at most {@code maxBytes}. */
     static List<ReadRange> of(BlockRead read, int maxBytes) {
