@@ -3,7 +3,6 @@ package io.ashlar.dataplane.server;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,28 +41,39 @@ public record MapCacheSizes(long pageBytes, long locationBytes) {
                         .map(ByteSize::bytes)
                         .orElseGet(
                                 () -> pages.isPresent() ? 0 : ServerSizing.locationBytes(devices));
-        return new MapCacheSizes(pageBytes, locationBytes)
-                .within(Runtime.getRuntime().maxMemory(), devices, LOG::warn);
+        MapCacheSizes wanted = new MapCacheSizes(pageBytes, locationBytes);
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        MapCacheSizes sizes = wanted.within(heapBytes, devices);
+        if (sizes.pageBytes < pageBytes || (locations.isPresent() && !sizes.equals(wanted))) {
+            LOG.warn(
+                    "the heap is too small for the block map caches, so they get {} of {} MiB:"
+                            + " set ASHLAR_DAEMON_JAVA_OPTS=-Xmx{}m",
+                    sizes.bytes(devices) / MIB,
+                    wanted.bytes(devices) / MIB,
+                    wanted.neededHeapMib(devices));
+        }
+        return sizes;
     }
 
-    /** Reduces both sizes as far as the heap requires, and then reports the heap that they need. */
-    MapCacheSizes within(long heapBytes, int devices, Consumer<String> warnings) {
-        double needed =
-                HEAP_DIVISOR
-                        * ((double) pageBytes * devices / PAGE_BYTES_PER_HEAP_BYTE
-                                + (double) locationBytes / LOCATION_BYTES_PER_HEAP_BYTE);
-        if (needed <= heapBytes) {
-            return this;
-        }
-        double factor = heapBytes / needed;
-        warnings.accept(
-                ("the heap of %d MiB is too small for --map-memory and --location-memory, so only %d %%"
-                                + " of them is used: set ASHLAR_DAEMON_JAVA_OPTS=-Xmx%dm")
-                        .formatted(
-                                heapBytes / MIB,
-                                (int) (100 * factor),
-                                // The serial collector reports a thirtieth less than -Xmx.
-                                (long) Math.ceil(needed * 1.05 / MIB)));
-        return new MapCacheSizes((long) (pageBytes * factor), (long) (locationBytes * factor));
+    private long bytes(int devices) {
+        return pageBytes * devices + locationBytes;
+    }
+
+    /** Reduces the sizes as far as the heap requires. The locations get what the pages leave. */
+    MapCacheSizes within(long heapBytes, int devices) {
+        long budget = heapBytes / HEAP_DIVISOR;
+        long pages = Math.min(pageBytes, budget * PAGE_BYTES_PER_HEAP_BYTE / devices);
+        long left = budget - pages * devices / PAGE_BYTES_PER_HEAP_BYTE;
+        return new MapCacheSizes(
+                pages, Math.min(locationBytes, left * LOCATION_BYTES_PER_HEAP_BYTE));
+    }
+
+    /** Returns the value of {@code -Xmx} with which these sizes fit. */
+    long neededHeapMib(int devices) {
+        double objects =
+                (double) pageBytes * devices / PAGE_BYTES_PER_HEAP_BYTE
+                        + (double) locationBytes / LOCATION_BYTES_PER_HEAP_BYTE;
+        // The serial collector reports a thirtieth less than -Xmx.
+        return (long) Math.ceil(HEAP_DIVISOR * objects * 1.05 / MIB);
     }
 }

@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.dataplane.server.ServerConfig.Scrub;
 import io.ashlar.dataplane.store.log.state.LocationMemory;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,7 +41,7 @@ class ServerSizingTest {
                 new MapCacheSizes(
                         ServerSizing.mapBytes(gib * GIB, heap, 1),
                         ServerSizing.locationBytes(gib * GIB, heap, 1));
-        assertEquals(sizes, sizes.within(heap, 1, Assertions::fail));
+        assertEquals(sizes, sizes.within(heap, 1));
         long pages = gib / 8 * TIB / MIB - sizes.pageBytes() / 4096;
         assertTrue(LocationMemory.bytesFor(pages) <= sizes.locationBytes());
         assertTrue(sizes.locationBytes() <= gib / 8 * 1536 * MIB);
@@ -59,13 +56,11 @@ class ServerSizingTest {
     @Test
     void aHeapThatIsTooSmallReducesTheCachesAndNamesTheSizeThatFits() {
         MapCacheSizes wanted = new MapCacheSizes(10 * GIB, 27 * GIB);
-        List<String> warnings = new ArrayList<>();
-        assertEquals(
-                new MapCacheSizes(10 * GIB / 8, 27 * GIB / 8),
-                wanted.within(256 * MIB, 2, warnings::add));
-        assertEquals(1, warnings.size());
-        assertTrue(warnings.getFirst().endsWith("-Xmx2151m"), warnings.getFirst());
-        assertEquals(wanted, wanted.within(2151 * MIB / 30 * 29, 2, Assertions::fail));
+        assertEquals(new MapCacheSizes(10 * GIB, 0), wanted.within(1024 * MIB, 2));
+        assertEquals(new MapCacheSizes(10 * GIB, 27 * GIB / 2), wanted.within(1536 * MIB, 2));
+        assertEquals(new MapCacheSizes(5 * GIB, 0), wanted.within(512 * MIB, 2));
+        assertEquals(2151, wanted.neededHeapMib(2));
+        assertEquals(wanted, wanted.within(2151 * MIB / 30 * 29, 2));
     }
 
     @Test
