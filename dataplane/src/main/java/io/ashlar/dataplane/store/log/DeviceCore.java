@@ -162,6 +162,7 @@ final class DeviceCore {
         this.tailReads = new TailReads(device);
         this.mapMisses = new MapMissQueue(device, ioTasks, this::process);
         this.recovered = device.mirrors.values().stream().map(MirrorState::stored).toList();
+        device.cache.locations().start();
         space.keepHeadroom(device.log);
         admission.publish();
         device.mirrors.values().forEach(device.pendingByMirror::added);
@@ -348,6 +349,7 @@ final class DeviceCore {
     private void process(QueuedRequest queued) {
         if (!(queued.request() instanceof StoreRequest.Verify)) {
             housekeeping.compaction().pause();
+            housekeeping.conversion().requested();
         }
         if (failure.isPresent() || !parked.holdsBack(queued)) {
             dispatch(queued);

@@ -10,6 +10,7 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.ZeroRule;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import java.io.IOException;
 import java.util.Arrays;
@@ -199,6 +200,29 @@ class LocationsTest {
             perChange[i] = (device.misses() - misses) / (4000.0 + moved);
         }
         assertTrue(perChange[0] > 0.5 && perChange[1] < 0.07, Arrays.toString(perChange));
+    }
+
+    @Test
+    void recoveryAndSparseMapsKeepNoLocations() throws IOException {
+        fill();
+        for (long page = 0; page < PAGES; page++) {
+            Change trim = new Change.Zero(range(page * Blocks.PER_PAGE + USED, 1), true);
+            device.done(
+                    M1,
+                    new StoreRequest.Create(
+                            Samples.label(
+                                    1,
+                                    (long) PAGES * Blocks.PER_PAGE,
+                                    ZeroRule.SKIP_ZEROED_AND_UNWRITTEN)));
+            device.change(M1, ++seq, trim); // replay loads its page without changing it
+        }
+        device = LocatedDevice.open(disk, PAGES);
+        assertEquals(0, device.state().cache.locations().size());
+
+        device.create(M1, 1, 5L * PAGES * Blocks.PER_PAGE);
+        device.bench.pass(1);
+        assertEverything();
+        assertEquals(0, device.state().cache.locations().size());
     }
 
     /** Without memory for locations, tags are of no use. */

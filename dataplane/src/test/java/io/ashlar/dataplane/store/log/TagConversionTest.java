@@ -133,6 +133,27 @@ class TagConversionTest {
         }
     }
 
+    @Test
+    void longRecordsAreConvertedAtThePaceThatClientsLeave() throws IOException {
+        ForgetfulDisk disk = new ForgetfulDisk();
+        Samples.format(disk, 256 << 20, 4 << 20);
+        LocatedDevice device = LocatedDevice.open(disk, 64);
+        device.create(M1, 1, 64 * Blocks.PER_PAGE);
+        Payload mib = payload(1, Blocks.PER_PAGE);
+        for (int page = 0; page < 64; page++) {
+            device.change(M1, page + 1, Samples.data((long) page * Blocks.PER_PAGE, mib));
+            disk.forget();
+        }
+        device.bench.pass(1);
+        device.done(M1, new StoreRequest.Sync());
+        device.bench.pass(1);
+        long busy = device.bench.cleanedBytes() >> 20;
+        device.bench.pass(1);
+        long idle = (device.bench.cleanedBytes() >> 20) - busy;
+        assertTrue(
+                busy >= 4 && busy <= 8 && idle >= 16 && idle <= 32, busy + " and " + idle + " MiB");
+    }
+
     /** Has tags in moved blocks, in a write and in a copy, before the root and after it. */
     private static ForgetfulDisk written() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();

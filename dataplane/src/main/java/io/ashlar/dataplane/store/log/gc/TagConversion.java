@@ -19,10 +19,13 @@ public final class TagConversion {
 
     private static final Logger LOG = LoggerFactory.getLogger(TagConversion.class);
 
-    /** The bytes moved in one step. A client request waits for at most one step. */
+    /**
+     * A step moves about this many bytes, or the blocks of one map page. It costs at least this.
+     */
     private static final long STEP_BYTES = 128 << 10;
 
-    private static final int STEPS_PER_SECOND = 256;
+    private static final long IDLE_BYTES_PER_SECOND = 32 << 20;
+    private static final long BUSY_BYTES_PER_SECOND = 8 << 20;
 
     private final Device device;
     private final LogTail tail;
@@ -30,8 +33,13 @@ public final class TagConversion {
     private final Durability durability;
     private final Cleaner cleaner;
 
-    /** The steps left in the current second. */
-    private int steps;
+    /** The bytes left in the current second. Ordinary cleaning uses them up too. */
+    private long budget;
+
+    /** The cleaner's count of moved bytes, as far as the budget has been charged. */
+    private long charged;
+
+    private boolean hadRequests;
 
     private boolean begun;
     private boolean done;
@@ -51,29 +59,46 @@ public final class TagConversion {
 
     /** Called once a second. */
     public void tick() {
-        steps = 0;
+        long rate = hadRequests ? BUSY_BYTES_PER_SECOND : IDLE_BYTES_PER_SECOND;
+        hadRequests = false;
+        charge(0);
+        budget = Math.clamp(budget, -device.segments.segmentBytes(), 0);
         if (done || !device.needsLocations()) {
             return;
         }
         if (device.version < DeviceTable.TAGS) {
             durability.raiseVersion(DeviceTable.TAGS);
         } else {
-            steps = STEPS_PER_SECOND;
+            budget += rate;
         }
+    }
+
+    /** Slows the conversion in the next second. */
+    public void requested() {
+        hadRequests = true;
+    }
+
+    private void charge(long atLeast) {
+        budget -= Math.max(atLeast, cleaner.movedBytes() - charged);
+        charged = cleaner.movedBytes();
     }
 
     /** When space is very short, normal cleaning has priority. */
     boolean busy() {
-        return steps > 0 && !space.isVeryShort() && !cleaner.awaitsRead();
+        return budget > 0 && !space.isVeryShort() && !cleaner.awaitsRead();
     }
 
     void step() throws IOException {
-        steps--;
         if (cleaner.active()) {
             cleaner.stepWithoutBlocking(
                     Math.min(STEP_BYTES, device.segments.segmentBytes() / 4), STEP_BYTES);
-            return;
+        } else {
+            pick();
         }
+        charge(STEP_BYTES);
+    }
+
+    private void pick() throws IOException {
         long taggedFrom = device.segments.taggedFrom();
         if (tail.position().generation() < taggedFrom) {
             tail.moveToLowestFree(); // the cleaner takes only closed segments
@@ -86,7 +111,7 @@ public final class TagConversion {
             begun = true;
             return;
         }
-        steps = 0;
+        budget = 0;
         done = space.maxVictimUtilization() >= 1;
         if (done && begun) {
             LOG.info("device {}: converted to format 6", device.superblock.device());

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,6 +71,9 @@ public final class BlockMap {
     private final Map<BlockMap, BitSet> coalescible;
     private MapRuns runs = MapRuns.NONE;
     private int used;
+
+    /** The number of dirty pages in each index part that has any. */
+    private final Map<Integer, Integer> dirtyByPart = new HashMap<>();
 
     /** The pages that have been in memory since the device was opened. */
     private final BitSet counted = new BitSet();
@@ -574,6 +578,10 @@ public final class BlockMap {
         existing(new LogRecord.Pages(run.first(), run.end())).forEach(this::remove);
     }
 
+    void countDirty(int number, int change) {
+        dirtyByPart.merge(number / MapIndex.PAGES, change, (a, b) -> a + b == 0 ? null : a + b);
+    }
+
     private void count(int change) {
         used += change;
         segments.countMapPages(change);
@@ -668,9 +676,13 @@ public final class BlockMap {
         return true;
     }
 
-    /** Only snapshots read the layers, and they need the seqs. */
+    /**
+     * Only snapshots read the layers, and they need the seqs. A page in memory keeps its index part
+     * there too, which would take more memory than a few locations.
+     */
     private void keepLocations(MapPage page, boolean mayEvict) {
-        replace(page.number(), layer == 0 ? cache.locations().add(page, mayEvict) : null);
+        boolean kept = layer == 0 && index.isDense(page.number());
+        replace(page.number(), kept ? cache.locations().add(page, mayEvict) : null);
     }
 
     /**
@@ -741,7 +753,7 @@ public final class BlockMap {
     int skipUnchanged(int from, int end, long after) {
         int next = from;
         while (next < Math.min(end, pages())
-                && !pages.hasPart(next / MapIndex.PAGES)
+                && !dirtyByPart.containsKey(next / MapIndex.PAGES)
                 && !index.partMayHold(next / MapIndex.PAGES, after)) {
             next = MapIndex.endOfPart(next);
         }

@@ -45,6 +45,9 @@ public abstract sealed class CachedPage permits MapPage, LocationPage {
     }
 
     void dirty(boolean now) {
+        if (dirty != now) {
+            map.countDirty(number, now ? 1 : -1);
+        }
         dirty = now;
         pending &= now;
     }

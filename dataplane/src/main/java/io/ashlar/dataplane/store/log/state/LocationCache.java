@@ -14,16 +14,24 @@ public final class LocationCache implements AutoCloseable {
     private static final int MAX_SCANS = 64;
 
     /** Giving up this many slots at once takes a few milliseconds. */
-    private static final int MAX_RELEASED = 16 << 10;
+    private static final int MAX_RELEASED = 1 << 10;
 
     private final LocationMemory memory;
     private final List<LocationPage> pages = new ArrayList<>();
+    private boolean started;
     private int hand;
     private volatile int size;
 
     LocationCache(LocationMemory memory) {
         this.memory = memory;
         memory.join();
+    }
+
+    /**
+     * Ends recovery, which needs whole pages to reuse what an interrupted checkpoint has stored.
+     */
+    public void start() {
+        started = true;
     }
 
     /** Returns false if the server has no memory for locations. */
@@ -48,7 +56,7 @@ public final class LocationCache implements AutoCloseable {
      *     have been flushed to the file
      */
     @Nullable LocationPage add(MapPage page, boolean mayEvict) {
-        if (!isEnabled() || !LocationPage.canHold(page)) {
+        if (!started || !isEnabled() || !LocationPage.canHold(page)) {
             return null;
         }
         LocationMemory.Slot slot = memory.take(size);

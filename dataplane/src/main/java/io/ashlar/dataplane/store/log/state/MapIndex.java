@@ -386,6 +386,13 @@ public final class MapIndex {
         return part != null && part.dirty;
     }
 
+    /** Returns whether at least a quarter of the pages in a page's part are stored. */
+    boolean isDense(int page) {
+        Part part = parts[page / PAGES];
+        int size = Math.min(PAGES, pages - page / PAGES * PAGES);
+        return part != null && part.stored.pages() * 4 >= size;
+    }
+
     /** Returns where a part was last stored, or null if it never was. */
     public MapRoot.@Nullable IndexPart part(int number) {
         Part part = parts[number];

@@ -28,6 +28,9 @@ public final class MapPageCache implements AutoCloseable {
     /** Bounds the time of an eviction while nearly all pages are in use. */
     private static final int MAX_SECOND_CHANCES = 64;
 
+    /** Keeping the locations of this many pages takes a few milliseconds. */
+    private static final int MAX_CONVERTED = 2 << 10;
+
     private static final int MAX_OFFERED = 64;
 
     /** In addition to the pages, one index part is cached for this many of them. */
@@ -266,7 +269,10 @@ public final class MapPageCache implements AutoCloseable {
      */
     public void releaseUnused() {
         locations.releaseWanted();
-        int slots = quota.catchUp(dirty);
+        int slots =
+                Math.min(
+                        quota.catchUp(dirty),
+                        locations.isEnabled() ? MAX_CONVERTED : Integer.MAX_VALUE);
         int empty = Math.clamp(quota.limit() - loaded.size(), 0, slots);
         for (int n = empty; n < slots; n++) {
             if (loaded.element().takeReference()) {
