@@ -2,7 +2,7 @@
 
 The model, without I/O:   content, image, volume, capture, deck
 The system under test:    disk, device_log, network, cluster, commands, connection, csi, api
-The workload and faults:  client, operations, csi_operations, api_operations, rewrites,
+The workload and faults:  client, operations, csi_operations, api_operations, rewrites, locations,
                           faults, damage, space, placement, rollbacks, composites (steps)
 The test harness:         main, scenario, load, task, checks, world, threads, journal, errors
 """

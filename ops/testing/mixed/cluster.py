@@ -24,6 +24,7 @@ MACHINES = [*DAEMONS, DUPLICATE]
 DEVICE_BYTES = 192 * MIB
 LARGE_DEVICE_BYTES = 512 << 30
 LARGE_DISK_BYTES = 16 << 30  # sparse, and enough for what such a device preallocates
+MAP_CACHE_PAGES = 256  # the least that a server accepts
 DEVICE_CLASS = "ssd"
 CERTIFICATE_LIFETIME = "2min"  # so that renewals coincide with every kind of fault
 STORE = "main"  # the backup store that is registered if the cluster has TLS
@@ -43,6 +44,8 @@ class Cluster:
         self.site = Site(launcher, METADATA, scratch / "member" if tls else None)
         self.credentials = Credentials(scratch / "host" if tls else None)  # of all clients
         self._capacity = LARGE_DEVICE_BYTES if large else DEVICE_BYTES
+        self._memory_options = [] if large else [
+            "--map-memory", MAP_CACHE_PAGES * 4096, "--location-memory", MIB]
         disk_bytes = LARGE_DISK_BYTES if large else DEVICE_BYTES + 256 * MIB
         self.disks = {name: Disk(scratch / name, rng.choice(["ext4", "xfs"]), disk_bytes)
                       for name in MACHINES}
@@ -84,7 +87,7 @@ class Cluster:
         else:
             words = [*server_arguments(name, host(machine), self.disks[machine].path,
                                        self._capacity),
-                     "--zone", name, "--device-class", DEVICE_CLASS,
+                     "--zone", name, "--device-class", DEVICE_CLASS, *self._memory_options,
                      *self.site.server_options(nvme=f"{host(machine)}:{NVME_PORT}"),
                      *(["--master-key", self.key_files[0]] if with_keys else [])]
         self._processes[machine] = self.spawn(machine, *words)

@@ -10,7 +10,8 @@ CLASSES = 16
 
 # The record types WRITE, COPY, REPAIR, RELOCATE and TAIL
 _RECORD_WITH_BLOCKS = re.compile(b"ASHR\x01[\x01\x03\x05\x06\x08]")
-_HEADER = struct.Struct("<5xB6xI88x")  # the type, and the length of the body
+_HEADER = struct.Struct("<5xBxB4xI88x")  # the type, whether blocks have tags, the body's length
+_TAG = 8
 _WITH_ENTRIES, _DATA = (3, 6), 1
 
 
@@ -33,12 +34,12 @@ def damage(log: bytearray | mmap.mmap, block_class: int) -> int:
     """
     damaged = 0
     for at in [match.start() for match in _RECORD_WITH_BLOCKS.finditer(log)]:
-        record_type, body = _HEADER.unpack_from(log, at)
+        record_type, tagged, body = _HEADER.unpack_from(log, at)
         at += _HEADER.size
         start = at + (body + 7) // 8 * 8
         for checksum, length in _blocks(record_type, bytes(log[at:at + body])):
             if checksum % CLASSES == block_class and start + length <= len(log):
                 log[start + length // 2] ^= 1
                 damaged += 1
-            start += length
+            start += length + tagged * _TAG
     return damaged

@@ -13,6 +13,7 @@ from .client import REQUESTS
 from .deck import Deck
 from .large import LargeVolume
 from .load import STEPS, Step
+from .locations import outgrow_map_cache
 from .operations import OPERATIONS
 from .task import Task
 from .world import World
@@ -34,6 +35,8 @@ def run(world: World, seed: int, minutes: float, step_names: Sequence[str],
     operations = Deck(operation_names, random.Random(f"{seed} operations"))
     world.create()
     Step(world, random.Random(f"{seed} 0"), 0, operations).balance_volumes()
+    if random.Random(f"{seed} {list(step_names)}").randrange(2):  # the steps meet both formats
+        outgrow_map_cache(Task(world, random.Random(f"{seed} format"), "0"))
     large = None
     if world.has_large_volume:
         large = LargeVolume(Task(world, random.Random(f"{seed} large"), "large"))

@@ -166,12 +166,15 @@ class DiffTest(unittest.TestCase):
 class DamageTest(unittest.TestCase):
     BLOCKS = [content(tag, range(BLOCK // SECTOR)) for tag in range(1, 65)]
 
-    def damaged(self, record_type, entry, block_class):
+    def damaged(self, record_type, entry, block_class, tag=b""):
         """Returns the blocks that are damaged in a log of one record."""
         body = b"".join(entry(zlib.crc32(block)) for block in self.BLOCKS)
-        head = struct.pack("<4sBB6xI88x", b"ASHR", 1, record_type, len(body)) + body
-        log = bytearray(head + b"".join(self.BLOCKS))
+        head = struct.pack("<4sBBxB4xI88x", b"ASHR", 1, record_type, bool(tag), len(body)) + body
+        log = bytearray(head + b"".join(block + tag for block in self.BLOCKS))
         damage(log, block_class)
+        middles = range(len(head) + BLOCK // 2, len(log), BLOCK + len(tag))
+        for at, block in zip(middles, self.BLOCKS):
+            self.assertEqual(block not in log, log[at] != block[BLOCK // 2])
         self.assertEqual(head, log[:len(head)])
         return [block for block in self.BLOCKS if block not in log]
 
@@ -181,6 +184,7 @@ class DamageTest(unittest.TestCase):
         by_class = [self.damaged(*write, each) for each in range(CLASSES)]
         self.assertEqual(sorted(self.BLOCKS), sorted(sum(by_class, [])))
         self.assertEqual(by_class, [self.damaged(*copy, each) for each in range(CLASSES)])
+        self.assertEqual(by_class, [self.damaged(*copy, each, bytes(8)) for each in range(CLASSES)])
 
 
 class DeckTest(unittest.TestCase):
