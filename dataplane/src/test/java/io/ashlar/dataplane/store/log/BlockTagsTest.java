@@ -1,5 +1,14 @@
 package io.ashlar.dataplane.store.log;
 
+import static io.ashlar.dataplane.store.log.Samples.M1;
+import static io.ashlar.dataplane.store.log.Samples.payload;
+import static io.ashlar.dataplane.store.log.Samples.range;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.store.StoreAnswer;
@@ -18,15 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-
-import static io.ashlar.dataplane.store.log.Samples.M1;
-import static io.ashlar.dataplane.store.log.Samples.payload;
-import static io.ashlar.dataplane.store.log.Samples.range;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Checks guarantee P10 for blocks of which only the location is in memory. Each fault leaves an

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
+import static io.ashlar.dataplane.store.log.Samples.M1;
+
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -18,8 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
-
-import static io.ashlar.dataplane.store.log.Samples.M1;
 
 /**
  * A device whose map cache holds two pages, so that it keeps only the locations of the others. Its

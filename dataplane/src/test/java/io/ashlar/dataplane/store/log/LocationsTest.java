@@ -1,5 +1,12 @@
 package io.ashlar.dataplane.store.log;
 
+import static io.ashlar.dataplane.store.log.Samples.M1;
+import static io.ashlar.dataplane.store.log.Samples.range;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.KnownIds;
@@ -27,13 +34,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import static io.ashlar.dataplane.store.log.Samples.M1;
-import static io.ashlar.dataplane.store.log.Samples.range;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Compares a device that has only the locations of most blocks in memory with a model. */
 class LocationsTest {

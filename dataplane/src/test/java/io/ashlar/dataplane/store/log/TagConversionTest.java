@@ -1,5 +1,13 @@
 package io.ashlar.dataplane.store.log;
 
+import static io.ashlar.dataplane.store.log.Samples.M1;
+import static io.ashlar.dataplane.store.log.Samples.payload;
+import static io.ashlar.dataplane.store.log.Samples.range;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
@@ -22,14 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static io.ashlar.dataplane.store.log.Samples.M1;
-import static io.ashlar.dataplane.store.log.Samples.payload;
-import static io.ashlar.dataplane.store.log.Samples.range;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests the conversion of devices to format 6, and compares that format with its golden files. */
 class TagConversionTest {

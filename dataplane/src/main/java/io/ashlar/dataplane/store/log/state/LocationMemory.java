@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.store.log.state;
 
 import io.ashlar.common.api.Internal;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class LocationMemory {
 
-    private static final int SLOTS_PER_CHUNK = 128;
+    private static final int SLOTS_PER_CHUNK = 32;
 
     /** The memory for one page. */
     record Slot(MemorySegment chunk, byte index) {}
 
     private final long limit;
     private final ArrayDeque<Slot> free = new ArrayDeque<>();
-    private @Nullable Arena arena;
+    private PageSlab chunks = newSlab();
     private long used;
     private int devices;
 
@@ -36,6 +35,10 @@ public final class LocationMemory {
     /** Returns the size of a memory that holds this many pages. */
     public static long bytesFor(long pages) {
         return pages * LocationPage.MEMORY;
+    }
+
+    private static PageSlab newSlab() {
+        return new PageSlab(SLOTS_PER_CHUNK * LocationPage.MEMORY);
     }
 
     boolean isEnabled() {
@@ -53,10 +56,10 @@ public final class LocationMemory {
     /** Removes a device, which must have released its slots. */
     synchronized void leave() {
         devices--;
-        if (devices == 0 && arena != null) {
+        if (devices == 0 && !free.isEmpty()) {
             free.clear();
-            arena.close();
-            arena = null;
+            chunks.close();
+            chunks = newSlab();
         }
     }
 
@@ -67,10 +70,7 @@ public final class LocationMemory {
             return null;
         }
         if (free.isEmpty()) {
-            if (arena == null) {
-                arena = Arena.ofShared(); // created and used by different threads
-            }
-            MemorySegment chunk = arena.allocate(bytesFor(SLOTS_PER_CHUNK), Long.BYTES);
+            MemorySegment chunk = chunks.take();
             for (int i = 0; i < SLOTS_PER_CHUNK; i++) {
                 free.add(new Slot(chunk, (byte) i));
             }

@@ -1,15 +1,15 @@
 package io.ashlar.dataplane.store.log.state;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
+import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
+
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.store.log.format.BlockCodec;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-
-import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
-import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 /**
  * A map page without checksums and seqs, in 6 bytes for each block. A read finds the checksum in
