@@ -290,7 +290,7 @@ final class CrashWorkload {
         int count = 1 + random.nextInt(3);
         long first = random.nextInt(20) == 0 ? 250 + random.nextInt(300) : random.nextInt(HOT);
         if (located) {
-            first = random.nextInt(3) * Blocks.PER_PAGE + random.nextInt(HOT / 3);
+            first = (long) random.nextInt(3) * Blocks.PER_PAGE + random.nextInt(HOT / 3);
         }
         append(
                 id,

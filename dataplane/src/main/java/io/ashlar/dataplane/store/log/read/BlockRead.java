@@ -58,8 +58,10 @@ public final class BlockRead {
     /** The blocks that have yet to be read. */
     private final boolean[] missing;
 
-    /** For a block whose checksum is in its tag, what that tag is bound to. Usually none. */
-    private @Nullable Long @Nullable [] bindings;
+    /** The blocks whose checksum is in their tag, and what that tag is bound to. */
+    private final boolean[] tagged;
+
+    private final long[] bindings;
 
     /** Creates a read of {@code count} blocks. Blocks that are not added read as zeros. */
     public BlockRead(ByteSource log, int count) {
@@ -71,6 +73,8 @@ public final class BlockRead {
         Arrays.fill(checksums, Checksum.ZERO_BLOCK);
         this.bad = new boolean[count];
         this.missing = new boolean[count];
+        this.tagged = new boolean[count];
+        this.bindings = new long[count];
     }
 
     /**
@@ -98,17 +102,11 @@ public final class BlockRead {
      * BlockTag}. If the tag does not match, the block counts as bad although it may be intact.
      */
     void addTagged(int i, long offset, int storedBytes, long binding) {
-        if (bindings == null) {
-            bindings = new Long[at.length];
-        }
+        tagged[i] = true;
         bindings[i] = binding;
         at[i] = offset;
         lengths[i] = storedBytes;
         missing[i] = true;
-    }
-
-    private @Nullable Long binding(int i) {
-        return bindings == null ? null : bindings[i];
     }
 
     /** Returns the blocks' log offsets, with 0 for a block without data. */
@@ -146,7 +144,7 @@ public final class BlockRead {
     }
 
     private long end(int i) {
-        return at[i] + lengths[i] + (binding(i) == null ? 0 : BlockTag.BYTES);
+        return at[i] + lengths[i] + (tagged[i] ? BlockTag.BYTES : 0);
     }
 
     /** Returns whether the next block is missing, and follows this one in the log. */
@@ -185,9 +183,9 @@ public final class BlockRead {
 
     /** Copies or decompresses block {@code i} into the result, and returns whether it is valid. */
     private boolean decode(int i, MemorySegment source, long offset) {
-        if (binding(i) instanceof Long binding) {
+        if (tagged[i]) {
             long tag = source.get(TAG, offset + lengths[i]);
-            if (!BlockTag.matches(tag, binding)) {
+            if (!BlockTag.matches(tag, bindings[i])) {
                 return false;
             }
             checksums[i] = BlockTag.checksum(tag);

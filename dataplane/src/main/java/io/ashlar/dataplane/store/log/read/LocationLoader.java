@@ -99,9 +99,10 @@ public final class LocationLoader {
                 map.existing(new LogRecord.Pages(Math.min(next, map.pages()), map.pages()))
                         .limit(BATCH)
                         .toArray();
+        MirrorId following = device.mirrors.higherKey(entry.getKey());
         if (pages.length > 0) {
             read(map, pages);
-        } else if (device.mirrors.higherKey(entry.getKey()) instanceof MirrorId following) {
+        } else if (following != null) {
             begin(following);
         } else {
             finish();
