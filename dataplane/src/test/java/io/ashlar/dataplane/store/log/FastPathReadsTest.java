@@ -29,6 +29,7 @@ import io.ashlar.dataplane.store.log.read.FastPathReads;
 import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MapSeqLock;
+import io.ashlar.dataplane.store.log.state.Segments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -242,21 +243,22 @@ final class FastPathReadsTest {
     @Test
     void doesNotTrustASegmentThatIsUsedAgainMeanwhile() {
         write(10, payload(1, 1));
-        cache.meanwhile = this::reuseAllSegments;
+        cache.meanwhile = this::reuseItsSegment;
         assertFalse(take(10, 1));
         assertEquals(1, cache.reads);
         cache.meanwhile = () -> {};
         assertTrue(take(10, 1));
     }
 
-    /** Reuses every segment. The block is moved during the read, but keeps its content. */
-    private void reuseAllSegments() {
-        Device inside = device.device();
-        long highest = inside.segments.nextGeneration();
-        while (inside.segments.nextGeneration() < highest + 3L * inside.segments.count()) {
+    /** Reuses the block's segment. The block is written again, and keeps its content. */
+    private void reuseItsSegment() {
+        Segments segments = device.device().segments;
+        long at = map().pageOf(10).at(10);
+        long generation = segments.generationAt(at);
+        while (segments.generationAt(at) <= generation) {
             write(256, payload(seq, 200));
+            write(10, payload(1, 1));
         }
-        write(10, payload(1, 1));
     }
 
     @Test
@@ -266,7 +268,7 @@ final class FastPathReadsTest {
         assertTrue(take(10, 1));
         assertEquals(List.of(), answers);
         cache.has = true;
-        reuseAllSegments();
+        reuseItsSegment();
         CompletableFuture<StoreRequest> left = new CompletableFuture<>();
         FastPathReads other =
                 device.fastPathReads(diskReads, (id, request, reply) -> left.complete(request));
@@ -278,7 +280,7 @@ final class FastPathReadsTest {
                         answer -> left.completeExceptionally(new AssertionError(answer)),
                         null));
         cache.has = true;
-        reuseAllSegments();
+        reuseItsSegment();
         diskReads.start();
         assertEquals(new StoreRequest.Read(range(10, 1)), left.get());
         assertEquals(List.of(new StoreRequest.Read(range(10, 1))), leftOver);
