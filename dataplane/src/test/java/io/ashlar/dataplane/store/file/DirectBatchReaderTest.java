@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class DirectBatchReaderTest {
 
-    private static final int SIZE = 2 << 20;
+    private static final int SIZE = (2 << 20) + 1234;
     private static final int SECTOR = 512;
     private static final List<Range> FOUR =
             IntStream.range(0, 4).mapToObj(i -> new Range(i * 8192L + 100, 4096)).toList();
