@@ -33,10 +33,6 @@ public final class BlockRead {
 
     private static final int MAX_PIECE_BYTES = BatchReader.MAX_RANGE_BYTES;
 
-    /** Saves a read thread the copy that the JDK makes for a buffer on the heap. */
-    private static final ThreadLocal<ByteBuffer> LONG_PIECE =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(MAX_PIECE_BYTES));
-
     private static final ValueLayout.OfLong TAG =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -253,15 +249,12 @@ public final class BlockRead {
 
     /** Skips an unreadable block, because later ones may be good. */
     private void read(Piece whole) throws IOException {
-        ByteBuffer buffer =
-                isShort() || whole.length <= CachedBytes.MOST
-                        ? ByteBuffer.allocate(whole.length)
-                        : LONG_PIECE.get();
+        byte[] buffer = new byte[whole.length];
         int end = whole.first + whole.count;
         for (int i = whole.first; i < end; i++) {
             Piece rest = new Piece(i, end - i, at[i], (int) (whole.end() - at[i]));
-            int length = log.read(buffer.clear().limit(rest.length), rest.at);
-            i = take(rest, MemorySegment.ofBuffer(buffer.clear()), length);
+            int length = log.read(ByteBuffer.wrap(buffer, 0, rest.length), rest.at);
+            i = take(rest, MemorySegment.ofArray(buffer), length);
             if (i < end) {
                 bad[i] = true;
                 missing[i] = false;
