@@ -13,8 +13,6 @@ import io.ashlar.dataplane.store.log.state.BlockMap;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.Segments;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -54,25 +52,7 @@ final class LocatedDevice implements DeviceClient, FaultyFiles.Fault {
 
     @Override
     public Optional<CachedBytes> cached(String name, DeviceFile file, long length) {
-        return Optional.of(
-                new CachedBytes() {
-                    @Override
-                    public boolean read(int length, long at, Sink sink) {
-                        byte[] bytes = new byte[length];
-                        try {
-                            file.read(ByteBuffer.wrap(bytes), at);
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                        sink.take(bytes);
-                        return true;
-                    }
-
-                    @Override
-                    public boolean fetch(int length, long at, Sink sink) {
-                        return read(length, at, sink);
-                    }
-                });
+        return Optional.of(new FakePageCache(file, _ -> true));
     }
 
     @Override

@@ -18,7 +18,6 @@ import io.ashlar.dataplane.store.file.BatchReader;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,7 +70,7 @@ final class ScatteredReadsTest {
 
                 @Override
                 public Optional<CachedBytes> cached(String name, DeviceFile file, long length) {
-                    return Optional.of(new PageCache(file));
+                    return Optional.of(new FakePageCache(file, at -> probe(at)));
                 }
 
                 @Override
@@ -95,34 +94,9 @@ final class ScatteredReadsTest {
         return n;
     }
 
-    private final class PageCache implements CachedBytes {
-
-        private final DeviceFile file;
-
-        PageCache(DeviceFile file) {
-            this.file = file;
-        }
-
-        @Override
-        public boolean read(int length, long at, Sink sink) {
-            probes.incrementAndGet();
-            if (!cached.test(at)) {
-                return false;
-            }
-            byte[] bytes = new byte[length];
-            try {
-                file.read(ByteBuffer.wrap(bytes), at);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            sink.take(bytes);
-            return true;
-        }
-
-        @Override
-        public boolean fetch(int length, long at, Sink sink) {
-            return read(length, at, sink);
-        }
+    private boolean probe(long at) {
+        probes.incrementAndGet();
+        return cached.test(at);
     }
 
     @BeforeEach
