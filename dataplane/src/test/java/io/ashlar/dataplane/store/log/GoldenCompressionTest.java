@@ -1,14 +1,10 @@
 package io.ashlar.dataplane.store.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.MapRoot;
-import io.ashlar.dataplane.store.log.format.TwinFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -42,16 +38,7 @@ class GoldenCompressionTest {
 
     @Test
     void earlierReleasesRefuseIt() throws IOException {
-        try (TwinFile table =
-                TwinFile.open(
-                        GoldenDevice.COMPRESSED.disk(),
-                        DeviceTable.NAME,
-                        DeviceTable.MAGIC,
-                        DeviceTable.SNAPSHOTS)) {
-            assertEquals(
-                    ErrorCode.WRONG_VERSION,
-                    assertThrows(StorageException.class, table::read).code());
-        }
+        GoldenDevice.COMPRESSED.assertRefusedBy(DeviceTable.SNAPSHOTS);
     }
 
     /**

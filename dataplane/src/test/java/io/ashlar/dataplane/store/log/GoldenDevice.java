@@ -1,10 +1,17 @@
 package io.ashlar.dataplane.store.log;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.format.LogPosition;
 import io.ashlar.dataplane.store.log.format.RecordType;
 import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.format.TwinFile;
 import io.ashlar.dataplane.store.log.state.Segments;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,6 +84,15 @@ record GoldenDevice(String name) {
         new LogScan(superblock, log, null, new Segments(superblock), LogPosition.START, 0)
                 .walk(LogPosition.START, (frame, at) -> types.add(frame.record().type()));
         return types;
+    }
+
+    /** Checks that a release which knows formats up to this one refuses the device. */
+    void assertRefusedBy(int version) throws IOException {
+        try (TwinFile table = TwinFile.open(disk(), DeviceTable.NAME, DeviceTable.MAGIC, version)) {
+            assertEquals(
+                    ErrorCode.WRONG_VERSION,
+                    assertThrows(StorageException.class, table::read).code());
+        }
     }
 
     /** Regenerates the golden files. Use this only for a new format version. */

@@ -3,11 +3,8 @@ package io.ashlar.dataplane.store.log;
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
@@ -18,7 +15,6 @@ import io.ashlar.dataplane.store.ZeroRule;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
 import io.ashlar.dataplane.store.log.format.MapRoot;
 import io.ashlar.dataplane.store.log.format.MapRuns;
-import io.ashlar.dataplane.store.log.format.TwinFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,16 +82,7 @@ class GoldenZeroRunsTest {
 
     @Test
     void earlierReleasesRefuseIt() throws IOException {
-        try (TwinFile table =
-                TwinFile.open(
-                        GoldenDevice.ZERO_RUNS.disk(),
-                        DeviceTable.NAME,
-                        DeviceTable.MAGIC,
-                        DeviceTable.COMPRESSION)) {
-            assertEquals(
-                    ErrorCode.WRONG_VERSION,
-                    assertThrows(StorageException.class, table::read).code());
-        }
+        GoldenDevice.ZERO_RUNS.assertRefusedBy(DeviceTable.COMPRESSION);
     }
 
     /**

@@ -5,14 +5,11 @@ import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
@@ -20,7 +17,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.format.DeviceTable;
-import io.ashlar.dataplane.store.log.format.TwinFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -196,16 +192,7 @@ class TagConversionTest {
 
     @Test
     void earlierReleasesRefuseIt() throws IOException {
-        try (TwinFile table =
-                TwinFile.open(
-                        GoldenDevice.TAGS.disk(),
-                        DeviceTable.NAME,
-                        DeviceTable.MAGIC,
-                        DeviceTable.ZERO_RUNS)) {
-            assertEquals(
-                    ErrorCode.WRONG_VERSION,
-                    assertThrows(StorageException.class, table::read).code());
-        }
+        GoldenDevice.TAGS.assertRefusedBy(DeviceTable.ZERO_RUNS);
     }
 
     /**
