@@ -163,6 +163,7 @@ public final class DeviceMonitor {
                 store.directBytes(),
                 store.mapMisses(),
                 store.locationBytes(),
+                store.unconvertedBytes(),
                 use.syncs(),
                 store.failure().isPresent(),
                 slow,

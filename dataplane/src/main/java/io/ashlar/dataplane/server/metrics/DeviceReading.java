@@ -14,6 +14,8 @@ record DeviceReading(
         @Meaning("Block map pages that were needed, but not in the map cache.") long mapCacheMisses,
         @Meaning("Memory that holds the locations of blocks whose maps are not cached.")
                 long locationBytes,
+        @Meaning("Live data that the conversion to format 6 has yet to move.")
+                long unconvertedBytes,
         @Meaning("How long each sync of the log took.") Latency.Counted sync,
         @Meaning("Whether the device has failed. Its mirrors are then rebuilt elsewhere.")
                 boolean failed,

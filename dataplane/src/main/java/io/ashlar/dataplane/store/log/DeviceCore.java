@@ -279,6 +279,11 @@ final class DeviceCore {
         return device.cache.misses();
     }
 
+    /** See {@link LogStore#unconvertedBytes}. */
+    long unconvertedBytes() {
+        return housekeeping.conversion().remainingBytes();
+    }
+
     /** See {@link LogStore#locationBytes}. */
     long locationBytes() {
         return LocationMemory.bytesFor(device.cache.locations().size());

@@ -277,6 +277,12 @@ public final class LogStore implements DeviceStore {
         return thread.core().locationBytes();
     }
 
+    /** Returns the live data that the conversion to format 6 has yet to move. Thread-safe. */
+    @Internal
+    public long unconvertedBytes() {
+        return thread.core().unconvertedBytes();
+    }
+
     /** Returns the error message if the device has failed. All requests then fail with it. */
     public Optional<String> failure() {
         return thread.core().failure().map(StoreAnswer.Failed::message);

@@ -39,6 +39,8 @@ public final class TagConversion {
     /** The cleaner's count of moved bytes, as far as the budget has been charged. */
     private long charged;
 
+    private volatile long remainingBytes;
+
     private boolean hadRequests;
 
     private boolean begun;
@@ -64,13 +66,20 @@ public final class TagConversion {
         charge(0);
         budget = Math.clamp(budget, -device.segments.segmentBytes(), 0);
         if (done || !device.needsLocations()) {
+            remainingBytes = 0;
             return;
         }
+        remainingBytes = device.segments.untaggedBytes();
         if (device.version < DeviceTable.TAGS) {
             durability.raiseVersion(DeviceTable.TAGS);
         } else {
             budget += rate;
         }
+    }
+
+    /** Returns the live data that is left to move, as of the last tick. Thread-safe. */
+    public long remainingBytes() {
+        return remainingBytes;
     }
 
     /** Slows the conversion in the next second. */

@@ -190,6 +190,15 @@ public final class Segments {
         return taggedFrom;
     }
 
+    /** Returns the stored bytes of the live blocks that have no tags. It scans the segments. */
+    public long untaggedBytes() {
+        long bytes = 0;
+        for (int i = 0; i < generations.length; i++) {
+            bytes += generations[i] < taggedFrom ? (long) live[i] * Blocks.SIZE - saved[i] : 0;
+        }
+        return bytes;
+    }
+
     /** Records that the blocks in segments of this and all later generations have tags. */
     public void tagFrom(long generation) {
         taggedFrom = Math.min(taggedFrom, generation);
