@@ -216,10 +216,11 @@ public final class BlockRead {
 
     /**
      * Like {@link #runCached}, but starts fetching all pieces that are not cached, so that the disk
-     * reads them concurrently. Long pieces are left to the kernel's readahead.
+     * reads them concurrently. The long pieces of a long read are left to the kernel's readahead.
      */
     boolean fetch(CachedBytes cache) {
-        missingPieces(MAX_PIECE_BYTES).forEach(piece -> fetch(cache, piece));
+        missingPieces(isShort() ? CachedBytes.MOST : MAX_PIECE_BYTES)
+                .forEach(piece -> fetch(cache, piece));
         return isComplete();
     }
 
