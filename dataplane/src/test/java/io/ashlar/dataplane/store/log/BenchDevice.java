@@ -117,6 +117,10 @@ final class BenchDevice implements DeviceClient, IoTaskRunner {
     }
 
     /** Returns the bytes that the cleaner has moved. */
+    long unconvertedBytes() {
+        return core.unconvertedBytes();
+    }
+
     long cleanedBytes() {
         return core.use().cleanedBytes();
     }

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,8 @@ class TagConversionTest {
             device.bench.pass(1);
             disk.forget();
         }
+        device.bench.tick();
+        assertEquals(0, device.bench.unconvertedBytes());
         for (int i = 0; i < writes; i++) {
             assertEquals(
                     payload(i, blocksPerWrite),
@@ -146,8 +149,38 @@ class TagConversionTest {
         long busy = device.bench.cleanedBytes() >> 20;
         device.bench.pass(1);
         long idle = (device.bench.cleanedBytes() >> 20) - busy;
+        assertEquals((64 - busy) << 20, device.bench.unconvertedBytes());
         assertTrue(
                 busy >= 4 && busy <= 8 && idle >= 16 && idle <= 32, busy + " and " + idle + " MiB");
+    }
+
+    @Test
+    void theConversionEndsWhileClientsKeepTheCleanerBusy() throws IOException {
+        ForgetfulDisk disk = new ForgetfulDisk();
+        Samples.format(disk, 64 << 20, 512 << 10);
+        LocatedDevice device = LocatedDevice.open(disk, 0);
+        int chunks = 40 * 16;
+        device.create(M1, 1, 16L * chunks);
+        Payload chunk = payload(1, 16);
+        long seq = 0;
+        while (seq < chunks) {
+            device.done(M1, Samples.write(1, seq + 1, Samples.data(16 * seq, chunk), seq));
+            disk.forget();
+            seq++;
+        }
+        device.bench.close();
+
+        device = LocatedDevice.open(disk, 64);
+        Random random = new Random(1);
+        for (int second = 0; device.untaggedBlocks() > 0; second++) {
+            assertTrue(second < 8, device.untaggedBlocks() + " blocks are left");
+            for (int i = 0; i < chunks; i++, seq++) {
+                long first = 16L * random.nextInt(chunks / 2, chunks);
+                device.done(M1, Samples.write(1, seq + 1, Samples.data(first, chunk), seq));
+                disk.forget();
+            }
+            device.bench.tick();
+        }
     }
 
     /** Has tags in moved blocks, in a write and in a copy, before the root and after it. */

@@ -19,10 +19,11 @@ public final class TagConversion {
 
     private static final Logger LOG = LoggerFactory.getLogger(TagConversion.class);
 
-    /**
-     * A step moves about this many bytes, or the blocks of one map page. It costs at least this.
-     */
+    /** A step moves about this many bytes, or the blocks of one map page. */
     private static final long STEP_BYTES = 128 << 10;
+
+    /** What a step costs at least. One that must load map pages moves only two blocks. */
+    private static final long MIN_STEP_COST = 32 << 10;
 
     private static final long IDLE_BYTES_PER_SECOND = 32 << 20;
     private static final long BUSY_BYTES_PER_SECOND = 8 << 20;
@@ -33,11 +34,8 @@ public final class TagConversion {
     private final Durability durability;
     private final Cleaner cleaner;
 
-    /** The bytes left in the current second. Ordinary cleaning uses them up too. */
+    /** The bytes left in the current second. */
     private long budget;
-
-    /** The cleaner's count of moved bytes, as far as the budget has been charged. */
-    private long charged;
 
     private volatile long remainingBytes;
 
@@ -63,7 +61,6 @@ public final class TagConversion {
     public void tick() {
         long rate = hadRequests ? BUSY_BYTES_PER_SECOND : IDLE_BYTES_PER_SECOND;
         hadRequests = false;
-        charge(0);
         budget = Math.clamp(budget, -device.segments.segmentBytes(), 0);
         if (done || !device.needsLocations()) {
             remainingBytes = 0;
@@ -87,24 +84,20 @@ public final class TagConversion {
         hadRequests = true;
     }
 
-    private void charge(long atLeast) {
-        budget -= Math.max(atLeast, cleaner.movedBytes() - charged);
-        charged = cleaner.movedBytes();
-    }
-
     /** When space is very short, normal cleaning has priority. */
     boolean busy() {
         return budget > 0 && !space.isVeryShort() && !cleaner.awaitsRead();
     }
 
     void step() throws IOException {
+        long before = cleaner.movedBytes();
         if (cleaner.active()) {
             cleaner.stepWithoutBlocking(
                     Math.min(STEP_BYTES, device.segments.segmentBytes() / 4), STEP_BYTES);
         } else {
             pick();
         }
-        charge(STEP_BYTES);
+        budget -= Math.max(MIN_STEP_COST, cleaner.movedBytes() - before);
     }
 
     private void pick() throws IOException {
