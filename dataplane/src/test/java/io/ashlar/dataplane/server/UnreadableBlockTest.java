@@ -58,7 +58,7 @@ final class UnreadableBlockTest {
                         () -> cluster.client().submit(move) instanceof Answer.Done);
                 Problem expected =
                         new UnreadableRange(view.volume().id(), BAD, Blocks.SIZE, false)
-                                .problem("db");
+                                .problem("db", false);
                 Await.until(
                         "the block is reported",
                         60,

@@ -49,6 +49,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceStatus;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
@@ -956,5 +957,14 @@ public sealed interface Answer {
         /** The error of a request that needs the list. */
         public static final String NO_LIST =
                 "the cluster has no list of machines: it does not use the built-in authority, or no member's 'ashlar agent' is running";
+    }
+
+    /** External sources, by the id of their volume. Their rows have the runners' secret tokens. */
+    @Internal
+    record Sources(List<SourceStatus> sources) implements Answer {
+        /** Copies the list. */
+        public Sources {
+            sources = List.copyOf(sources);
+        }
     }
 }

@@ -40,9 +40,12 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SourceProgress;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.UnlistedMirror;
@@ -1376,4 +1379,49 @@ public sealed interface Command {
             requests = List.copyOf(requests);
         }
     }
+
+    /**
+     * Creates a volume that reads from an external source until it has copied it. Answered with
+     * {@code Volume}. The other components are those of {@link SourceRow}.
+     *
+     * @param creation a {@link CreateVolume} or a {@link CreateWithSettings}
+     */
+    @Internal
+    record CreateFromSource(
+            Command creation,
+            UUID id,
+            RewriteSource source,
+            List<Long> dataBytes,
+            SourceProgress progress)
+            implements Command {
+        /** Copies the list. */
+        public CreateFromSource {
+            dataBytes = List.copyOf(dataBytes);
+        }
+    }
+
+    /**
+     * Gives a source to a runner, if its row still has this version. Answered with {@code Done}.
+     */
+    @Internal
+    record ClaimSource(VolumeId volume, long version, SourceRow.Claim claim) implements Command {}
+
+    /** Records the report of the runner with this claim. Answered with {@code Done}. */
+    @Internal
+    record ReportSource(VolumeId volume, SourceRow.Claim claim, SourceProgress progress)
+            implements Command {}
+
+    /**
+     * Changes where a source is read, or whether damage becomes zeros. Answered with {@code Done}.
+     */
+    @Internal
+    record ChangeSource(VolumeId volume, RewriteSource source) implements Command {}
+
+    /** Makes the data that a volume has not copied read as zeros. Answered with {@code Done}. */
+    @Internal
+    record AbandonSource(VolumeId volume) implements Command {}
+
+    /** Removes the row of a source that its volume no longer needs. Answered with {@code Done}. */
+    @Internal
+    record RemoveSource(VolumeId volume) implements Command {}
 }

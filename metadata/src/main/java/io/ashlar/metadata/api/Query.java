@@ -649,4 +649,8 @@ public sealed interface Query {
     /** Lists the machines and the join tokens. The answer is {@link Answer.Machines}. */
     @Internal
     record ListMachines() implements Query {}
+
+    /** Lists the external source of one volume, or all. The answer is {@link Answer.Sources}. */
+    @Internal
+    record ListSources(Optional<VolumeId> volume) implements Query {}
 }

@@ -19,6 +19,7 @@ import io.ashlar.metadata.catalog.history.TokenClusterEvents;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
@@ -246,7 +247,10 @@ public final class Chronicle {
             case Event.ScheduleSet _, Event.CalendarScheduleSet _ -> NOTHING;
             case Event.ScheduleRemoved _ -> NOTHING;
             case Event.ScheduleFired _ -> NOTHING;
-            case Event.OriginLeft _ -> NOTHING;
+            case Event.CreatedFromSource e -> watch(e.creation());
+            case Event.SourceChanged _ -> NOTHING;
+            case Event.OriginLeft e -> sourceEnded(e.volume(), "copied");
+            case Event.SourceAbandoned e -> sourceEnded(e.volume(), "abandoned");
             case Event.FlattenRequested _ -> NOTHING;
             case Event.VolumeTrimmed _ -> NOTHING;
             case Event.VolumePublished _ -> NOTHING;
@@ -613,5 +617,21 @@ public final class Chronicle {
     private static Supplier<List<NewsRow>> machinesChanged(String text, long atMillis) {
         return () ->
                 List.of(new NewsRow(0, atMillis, NewsKind.MACHINES_CHANGED, "", "", "", 0, text));
+    }
+
+    private Supplier<List<NewsRow>> sourceEnded(VolumeId volume, String how) {
+        List<NewsRow> news =
+                SourceRule.of(tables, volume)
+                        .map(source ->
+                                row(
+                                        NewsKind.SOURCE_ENDED,
+                                        Views.name(tables, volume),
+                                        "",
+                                        how,
+                                        0,
+                                        source.description()))
+                        .stream()
+                        .toList();
+        return () -> news;
     }
 }

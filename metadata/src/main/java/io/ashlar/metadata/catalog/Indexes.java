@@ -191,7 +191,7 @@ public final class Indexes {
     }
 
     private static Optional<SnapshotHeir> cloneKey(VolumeRow row) {
-        return row.origin().map(origin -> new SnapshotHeir(origin.key(), row.id()));
+        return row.parent().map(origin -> new SnapshotHeir(origin.key(), row.id()));
     }
 
     /** Updates the count of the volumes that are not deleted. */

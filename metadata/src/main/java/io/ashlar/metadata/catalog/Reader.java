@@ -46,6 +46,7 @@ import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
+import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.StoreRule;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -143,6 +144,7 @@ public final class Reader {
             case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
             case Query.ListCalendars q -> CalendarRule.answer(tables, q);
             case Query.ListStores _ -> StoreRule.list(tables);
+            case Query.ListSources q -> SourceRule.list(tables, q);
             case Query.ListReceivers() -> ReceiverRule.list(tables);
             case Query.ReadStore q ->
                     new Answer.NamedStores(

@@ -83,6 +83,7 @@ public final class TableCopy {
         tables.table(Schema.DRILLS).scan((_, row) -> to.accept(new TableRow.Drill(row)));
         tables.table(Schema.HOST_KEYS).scan((_, row) -> to.accept(new TableRow.HostKey(row)));
         tables.rewrites().scan((_, row) -> to.accept(new TableRow.Rewrite(row)));
+        tables.table(Schema.SOURCES).scan((_, row) -> to.accept(new TableRow.Source(row)));
         tables.table(Schema.IDENTITIES).scan((_, row) -> to.accept(new TableRow.Identity(row)));
         tables.table(Schema.REMOTES).scan((_, row) -> to.accept(new TableRow.Remote(row)));
         tables.table(Schema.REPLICATIONS)
@@ -139,6 +140,8 @@ public final class TableCopy {
             case TableRow.HostKey(var r) ->
                     add("the key of host", tables.table(Schema.HOST_KEYS), r.host(), r);
             case TableRow.Rewrite(var r) -> add("rewrite", tables.rewrites(), r.volume(), r);
+            case TableRow.Source(var r) ->
+                    add("source", tables.table(Schema.SOURCES), r.volume(), r);
             case TableRow.Identity(var r) -> {
                 add("identity", tables.table(Schema.IDENTITIES), r.volume(), r);
                 add(

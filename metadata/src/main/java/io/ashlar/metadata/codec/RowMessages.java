@@ -17,6 +17,7 @@ import io.ashlar.metadata.proto.internal.ReceiverRows;
 import io.ashlar.metadata.proto.internal.ReplicationRows;
 import io.ashlar.metadata.proto.internal.Rewrites;
 import io.ashlar.metadata.proto.internal.Selectors;
+import io.ashlar.metadata.proto.internal.SourceRows;
 import io.ashlar.metadata.proto.internal.StoreRows;
 import io.ashlar.metadata.proto.internal.Warnings;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class RowMessages {
                     DrillRows.class,
                     StoreRows.class,
                     ReceiverRows.class,
+                    SourceRows.class,
                     HostKeyMessages.class,
                     DeletionRows.class,
                     LabelRows.class,

@@ -60,6 +60,7 @@ import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenRow;
@@ -90,7 +91,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 15;
+    int LEVEL = 16;
 
     // The following constants are released. New code uses Feature.
 
@@ -1434,6 +1435,43 @@ public sealed interface Event {
         @Override
         public int level() {
             return SettingsRow.level(settings);
+        }
+    }
+
+    /** A volume was created that reads from an external source. */
+    @Internal
+    record CreatedFromSource(Event creation, SourceRow row) implements Event {
+        @Override
+        public Optional<Counters> numberedFrom() {
+            return creation.numberedFrom();
+        }
+
+        @Override
+        public Event unwrapped() {
+            return creation.unwrapped();
+        }
+
+        @Override
+        public int level() {
+            return Math.max(creation.level(), Feature.EXTERNAL_SOURCES.peerLevel());
+        }
+    }
+
+    /** The row of a source was replaced or removed, if it still has this version. */
+    @Internal
+    record SourceChanged(VolumeId volume, long version, Optional<SourceRow> next) implements Event {
+        @Override
+        public int level() {
+            return Feature.EXTERNAL_SOURCES.peerLevel();
+        }
+    }
+
+    /** A volume stopped reading from its source. What it had not copied now reads as zeros. */
+    @Internal
+    record SourceAbandoned(VolumeId volume) implements Event {
+        @Override
+        public int level() {
+            return Feature.EXTERNAL_SOURCES.peerLevel();
         }
     }
 

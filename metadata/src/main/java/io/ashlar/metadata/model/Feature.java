@@ -116,7 +116,9 @@ public enum Feature {
     /** Receivers of notifications. */
     NOTIFICATIONS(15, 0),
     /** Removal of old request ids. */
-    REQUEST_EXPIRY(15, 0);
+    REQUEST_EXPIRY(15, 0),
+    /** Volumes that read from a backup or an NBD export while they copy it. */
+    EXTERNAL_SOURCES(16, 11);
 
     private final int peerLevel;
     private final int serverLevel;

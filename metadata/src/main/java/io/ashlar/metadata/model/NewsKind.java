@@ -186,7 +186,13 @@ public enum NewsKind {
     HOST_KEY_CHANGED,
     /** A backup store was registered, changed or removed. Field: text. */
     @Internal
-    STORE_CHANGED;
+    STORE_CHANGED,
+    /**
+     * A volume stopped reading from its external source. Fields: volume, other (copied or
+     * abandoned), text (the source's description).
+     */
+    @Internal
+    SOURCE_ENDED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */
     public boolean namesToken() {

@@ -72,7 +72,7 @@ public record ServerReport(
     public static final int NUMBERED_SUBSYSTEMS = 6;
 
     /** The feature level of servers of this version. */
-    public static final int ABILITIES = 10;
+    public static final int ABILITIES = 11;
 
     /** An empty report, as servers of the first version send it. */
     public static final ServerReport NONE = new ServerReport("", List.of(), List.of());

@@ -58,6 +58,10 @@ public sealed interface TableRow {
     @Internal
     record Receiver(ReceiverRow row) implements TableRow {}
 
+    /** The external source of a volume. */
+    @Internal
+    record Source(SourceRow row) implements TableRow {}
+
     /** A row of the table of calendars. */
     @Internal
     record Calendar(long schedule, ScheduleCalendar calendar) implements TableRow {}

@@ -15,7 +15,13 @@ import io.ashlar.common.id.VolumeId;
 public record UnreadableRange(VolumeId volume, long offset, long length, boolean inherited) {
 
     /** Describes the problem and its remedy. */
-    public Problem problem(String volumeName) {
+    public Problem problem(String volumeName, boolean hasSource) {
+        if (inherited && hasSource) {
+            return ProblemKind.UNREADABLE.of(
+                    volumeName,
+                    "the copy of volume '%s' cannot finish, because its source is damaged in the %s at offset %s: repair the source, overwrite that range, or see 'ashlar source skip-unreadable'"
+                            .formatted(volumeName, new ByteSize(length), offset));
+        }
         return ProblemKind.UNREADABLE.of(
                 volumeName,
                 "the %s of volume '%s' cannot finish, because no reachable mirror can read a block in the %s at offset %s: bring back any mirror that is down, or overwrite that range%s"

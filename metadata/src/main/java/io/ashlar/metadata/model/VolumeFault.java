@@ -32,6 +32,8 @@ public record VolumeFault(
         POWER_LOSS(Verdict.NO, Verdict.NO),
         /** No mirror is reachable of an extent of a snapshot from which the clone reads. */
         NO_PARENT(Verdict.NO, Verdict.NO),
+        /** The external source from which the volume still reads cannot be read. */
+        NO_SOURCE(Verdict.NO, Verdict.UNKNOWN),
         /** No reachable server has the master key. */
         NO_KEY(Verdict.NO, Verdict.NO),
         /** A revert, restore or import has not ended. */
@@ -67,7 +69,9 @@ public record VolumeFault(
         /** The listed mirrors are on live servers that most other servers cannot reach. */
         CUT_OFF(Verdict.YES, Verdict.YES),
         /** The listed mirrors are on devices that have stopped completing requests. */
-        HUNG(Verdict.YES, Verdict.YES);
+        HUNG(Verdict.YES, Verdict.YES),
+        /** It reads from an external source that it has not copied yet. That is no problem. */
+        SOURCE(Verdict.YES, Verdict.YES);
 
         private final Verdict reads;
         private final Verdict writes;
@@ -79,6 +83,9 @@ public record VolumeFault(
 
         /** Returns the metadata feature level from which a caller knows this kind. */
         int level() {
+            if (this == SOURCE || this == NO_SOURCE) {
+                return Feature.EXTERNAL_SOURCES.peerLevel();
+            }
             return isRole() || this == PARENT_DAMAGED || this == SNAPSHOT_DAMAGED
                     ? Feature.REPLICA_HEALTH.peerLevel()
                     : 0;
@@ -99,7 +106,11 @@ public record VolumeFault(
 
         /** Whether it makes the volume {@link VolumeState#UNAVAILABLE}. */
         public boolean unavailable() {
-            return this == NO_MIRROR || this == POWER_LOSS || this == NO_PARENT || this == NO_KEY;
+            return this == NO_MIRROR
+                    || this == POWER_LOSS
+                    || this == NO_PARENT
+                    || this == NO_SOURCE
+                    || this == NO_KEY;
         }
     }
 
@@ -125,6 +136,11 @@ public record VolumeFault(
             case NO_PARENT ->
                     "it reads from snapshot %s, which has no reachable mirror on %s"
                             .formatted(subject, where);
+            case NO_SOURCE ->
+                    "the data that it has not copied cannot be read from its source ("
+                            + subject
+                            + ")";
+            case SOURCE -> "it still depends on its source (" + subject + ")";
             case NO_KEY -> "no reachable server has its master key '" + subject + "'";
             case REWRITE -> "its " + subject + " has not ended";
             case UNREADABLE_BLOCK, SNAPSHOT_DAMAGED ->
@@ -170,6 +186,8 @@ public record VolumeFault(
                             .formatted(where, Action.EXPLAIN.on(subject.split("@", 2)[0]));
             case NO_KEY -> "add the key to the servers' --master-key file, and reload them";
             case REWRITE -> "see 'ashlar rewrite list'";
+            case NO_SOURCE -> "see 'ashlar source list'";
+            case SOURCE -> "keep the source and a runner available until the copy ends";
             case UNREADABLE_BLOCK ->
                     "bring back any mirror that is down, or overwrite that data from a backup or a replica";
             case PARENT_DAMAGED ->

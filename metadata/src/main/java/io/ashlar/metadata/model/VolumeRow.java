@@ -222,6 +222,18 @@ public record VolumeRow(
         return copy(row -> row.lease = next);
     }
 
+    /** Returns the parent snapshot of a clone. An external source is none. */
+    @Internal
+    public Optional<Origin> parent() {
+        return origin.filter(from -> !from.isExternal());
+    }
+
+    /** Whether the volume still reads from a {@link SourceRow backup or NBD export}. */
+    @Internal
+    public boolean hasSource() {
+        return origin.filter(Origin::isExternal).isPresent();
+    }
+
     /** Returns a copy with this parent snapshot, or without one. */
     public VolumeRow withOrigin(Optional<Origin> from) {
         return copy(row -> {

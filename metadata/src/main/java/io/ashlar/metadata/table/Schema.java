@@ -46,6 +46,7 @@ import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenKey;
@@ -563,6 +564,14 @@ public final class Schema {
     /** The registered backup stores, by name. */
     public static final TableSpec<String, StoreRow> STORES =
             declare("stores", KeyFormat.TEXT, message(StoreRow.class), StorageFormat.MACHINES);
+
+    /** The external sources, by the id of their volume. */
+    public static final TableSpec<VolumeId, SourceRow> SOURCES =
+            declare(
+                    "sources",
+                    KeyFormat.VOLUME,
+                    message(SourceRow.class),
+                    StorageFormat.EXTERNAL_SOURCES);
 
     /** The receivers of notifications, by name. */
     public static final TableSpec<String, ReceiverRow> RECEIVERS =

@@ -38,7 +38,9 @@ public enum StorageFormat {
     /** Settings for deletion, and the other rows that need feature level 14. */
     DELETION(10),
     /** Machines, named backup stores, and the other rows that need feature level 15. */
-    MACHINES(11);
+    MACHINES(11),
+    /** External sources, without which a volume lacks data. */
+    EXTERNAL_SOURCES(12);
 
     private final int number;
 

@@ -30,6 +30,8 @@ enum LongOperation {
     SEND_POINT(PairWorkers.Work.REPLICATION, 0),
     RECEIVE_POINT(PairWorkers.Work.REPLICATION, PairStorage.WORK),
     FLATTEN(PairWorkers.Work.FLATTEN, PairStorage.WORK),
+    /** It begins with the creation of db, so it has a cluster of its own. */
+    INSTANT_RESTORE(PairWorkers.Work.FLATTEN, PairStorage.WORK),
     MOVE(PairWorkers.Work.COPY, PairStorage.WORK / 2),
     DEVICE_DRAIN(PairWorkers.Work.COPY, 3 * PairStorage.WORK / 2),
     SERVER_DRAIN(PairWorkers.Work.COPY, 3 * PairStorage.WORK / 2),
@@ -76,6 +78,9 @@ enum LongOperation {
         if (this == REPAIR) {
             c.stopped.add(server(2));
         }
+        if (this == INSTANT_RESTORE) {
+            return true;
+        }
         if (this == DRILL) {
             return c.workers.startDrill(bytes);
         }
@@ -92,7 +97,7 @@ enum LongOperation {
                     case SCHEDULED_BACKUP ->
                             new Command.StartJob(c.job, 0, PairCluster.RUNNER, c.millis);
                     case SEND_POINT -> PairReplication.create(false);
-                    case DRILL, RECEIVE_POINT ->
+                    case DRILL, RECEIVE_POINT, INSTANT_RESTORE ->
                             throw new AssertionError("it takes several commands");
                     case FLATTEN -> new Command.FlattenVolume(c.db);
                     case MOVE -> move(c, List.of(device(3)));
@@ -187,7 +192,7 @@ enum LongOperation {
                             .isPresent();
             case SEND_POINT -> c.replication.transferred;
             case RECEIVE_POINT -> content.equals(PairReplication.RECEIVED);
-            case FLATTEN -> c.volume(c.db).origin().isEmpty();
+            case FLATTEN, INSTANT_RESTORE -> c.volume(c.db).origin().isEmpty();
             case MOVE, DEVICE_DRAIN, SERVER_DRAIN, REPAIR -> c.mirrorOn(c.db, 2).isEmpty();
         };
     }

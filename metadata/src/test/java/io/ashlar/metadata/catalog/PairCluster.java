@@ -37,6 +37,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -113,18 +114,30 @@ final class PairCluster {
     private long ids;
 
     PairCluster() {
+        this(false);
+    }
+
+    /**
+     * If {@code instant}, db is an instant restore without snapshots, and {@link #source} is of
+     * base.
+     */
+    PairCluster(boolean instant) {
         accepted(new Command.FormCluster(Cluster.ID));
         accepted(new Command.Configure(new ClusterSettings(0, STEP)));
         accepted(new Command.SwitchBalancer(false));
         addServer(1);
         addServer(2);
         base = create(newVolume("base", TWO_MIRRORS), PairStorage.WORK);
-        String parent = scheduleSnapshots(base).name();
+        SnapshotRow parent = scheduleSnapshots(base);
+        accepted(new Command.RegisterRunner(RUNNER, "runner"));
         db =
                 create(
-                        new Command.CloneSnapshot(newId(), "base", parent, "db", 0, TWO_MIRRORS),
+                        instant
+                                ? instantRestore(newId(), "db")
+                                : new Command.CloneSnapshot(
+                                        newId(), "base", parent.name(), "db", 0, TWO_MIRRORS),
                         PairStorage.WORK / 2);
-        source = scheduleSnapshots(db);
+        source = instant ? parent : scheduleSnapshots(db);
         addServer(3);
         other = create(newVolume("other", new VolumePolicy(1, 1)), PairStorage.WORK / 2);
         accepted(new Command.SetJob(List.of("db"), new Recurrence(HOURLY, 0), TASK, millis));
@@ -132,7 +145,6 @@ final class PairCluster {
         accepted(new Command.SetLabels("db", GOLD, Set.of()));
         accepted(snapshotSelector(GOLD, HOURLY));
         accepted(new Command.ApplySelectors());
-        accepted(new Command.RegisterRunner(RUNNER, "runner"));
         accepted(new Command.RestoreMachines(MachineSamples.LIST));
         accepted(MachineSamples.createToken(MachineSamples.TOKEN.hash()));
         accepted(new Command.SetRemote(PairReplication.REMOTE, PairReplication.SETTINGS));
@@ -180,6 +192,15 @@ final class PairCluster {
 
     private Command newVolume(String name, VolumePolicy policy) {
         return new Command.CreateVolume(newId(), name, 512 * MIB, 0, policy);
+    }
+
+    static Command instantRestore(UUID id, String name) {
+        return new Command.CreateFromSource(
+                new Command.CreateVolume(id, name, 512 * MIB, 0, TWO_MIRRORS),
+                id,
+                RewriteAttempt.BACKUP,
+                List.of(PairStorage.WORK),
+                SourceProgress.initial(List.of()));
     }
 
     private VolumeId create(Command command, long bytes) {
@@ -296,6 +317,7 @@ final class PairCluster {
             }
         }
         workers.work();
+        workers.removeSources();
         report();
     }
 
@@ -351,6 +373,7 @@ final class PairCluster {
     boolean isSettled() {
         return tables.rewrites().rows().isEmpty()
                 && tables.holds().rows().isEmpty()
+                && tables.table(Schema.SOURCES).rows().isEmpty()
                 && replication.isSettled()
                 && tables.planned().rows().isEmpty()
                 && tables.volumes().rows().stream().noneMatch(row -> DrillVolume.isName(row.name()))
@@ -361,6 +384,7 @@ final class PairCluster {
     private boolean isSettled(VolumeRow volume) {
         ExtentRow row = extent(volume.id());
         return !volume.flattening()
+                && !volume.hasSource()
                 && row.retiring().isEmpty()
                 && row.mirrors().size() >= volume.policy().mirrors()
                 && row.current().containsAll(row.mirrors())

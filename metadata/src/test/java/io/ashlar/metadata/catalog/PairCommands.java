@@ -44,6 +44,8 @@ import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceProgress;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.UnlistedMirror;
@@ -87,6 +89,7 @@ final class PairCommands {
         all.onSchedules();
         all.onSelectors();
         all.onDrills();
+        all.onSources();
         all.onMirrors();
         all.onServer(2);
         all.onServer(3);
@@ -394,5 +397,24 @@ final class PairCommands {
                         0,
                         "",
                         Optional.empty()));
+    }
+
+    private void onSources() {
+        SourceRow.Claim claim = new SourceRow.Claim(PairCluster.RUNNER, new UUID(9, 7));
+        long version =
+                cluster.tables
+                        .table(Schema.SOURCES)
+                        .get(cluster.db)
+                        .map(SourceRow::version)
+                        .orElse(0L);
+        commands.addAll(
+                List.of(
+                        PairCluster.instantRestore(new UUID(9, 8), "instant"),
+                        new Command.ClaimSource(cluster.db, version, claim),
+                        new Command.ReportSource(
+                                cluster.db, claim, SourceProgress.initial(List.of())),
+                        new Command.ChangeSource(cluster.db, RewriteAttempt.BACKUP),
+                        new Command.AbandonSource(cluster.db),
+                        new Command.RemoveSource(cluster.db)));
     }
 }

@@ -12,6 +12,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.DeviceChecks;
@@ -95,14 +96,23 @@ final class PairStorage {
             if (!row.cuts().isEmpty() && !snapshots.containsKey(row.key())) {
                 snapshots.put(row.key(), content(row.volume()));
                 assertNotEquals(MIXED, content(row.volume()), "a snapshot has mixed content");
+                assertFalse(
+                        tables.volumes().require(row.volume()).hasSource(),
+                        "a snapshot lacks the data of a source");
             }
         }
         for (VolumeRow row : tables.volumes().rows()) {
             if (!volumes.containsKey(row.id())) {
                 volumes.put(
                         row.id(),
-                        row.origin().map(from -> snapshots.get(from.key())).orElse("zeros"));
+                        row.parent()
+                                .map(from -> snapshots.get(from.key()))
+                                .orElse(row.hasSource() ? "source" : "zeros"));
                 inherited.put(row.id(), row.origin().isPresent() ? WORK : 0);
+            }
+            if (event.unwrapped() instanceof Event.SourceAbandoned(VolumeId id)
+                    && id.equals(row.id())) {
+                inherited.put(id, 0L);
             }
             if (!row.deleted()) {
                 check(row);
@@ -118,10 +128,11 @@ final class PairStorage {
     private void check(VolumeRow row) {
         assertTrue(
                 inherited(row.id()) == 0
+                        || SourceRule.of(tables, row.id()).isPresent()
                         || row.origin()
                                 .flatMap(from -> tables.snapshots().get(from.key()))
                                 .isPresent(),
-                "a clone has lost its parent");
+                "a volume has lost its parent or its source");
         if (content(row.id()).equals(MIXED) && !row.recoverable()) {
             Optional<ReplicationRow> group =
                     tables.table(Schema.REPLICATIONS)

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
+import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DrillRow;
@@ -25,6 +26,8 @@ import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceProgress;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
@@ -285,6 +288,24 @@ final class PairWorkers {
         return true;
     }
 
+    private void reportSource(SourceRow row) {
+        SourceRow.Claim claim = new SourceRow.Claim(PairCluster.RUNNER, row.id());
+        long copied = PairStorage.WORK - storage.inherited(row.volume());
+        cluster.submit(new Command.ClaimSource(row.volume(), row.version(), claim));
+        cluster.submit(
+                new Command.ReportSource(
+                        row.volume(),
+                        claim,
+                        new SourceProgress(true, "", 0, copied, copied, List.of())));
+    }
+
+    /** Removes the sources that no volume needs. The others must refuse that. */
+    void removeSources() {
+        tables.table(Schema.SOURCES)
+                .rows()
+                .forEach(row -> cluster.submit(new Command.RemoveSource(row.volume())));
+    }
+
     /** Does one step of a volume's work. The volume has a lease only while it has work. */
     void coordinate(VolumeRow volume) {
         VolumeId id = volume.id();
@@ -313,8 +334,11 @@ final class PairWorkers {
             changeMembers(volume, extent, lease.epoch());
             if (flattens && storage.inherited(id) == 0) {
                 cluster.submit(new Command.OriginCopied(id, lease.epoch()));
-            } else if (flattens && grantedFlattens.contains(id) && runs(Work.FLATTEN, id)) {
+            } else if (flattens
+                    && (volume.hasSource() || grantedFlattens.contains(id))
+                    && runs(Work.FLATTEN, id)) {
                 storage.flatten(id);
+                SourceRule.of(tables, id).ifPresent(this::reportSource);
             }
         }
     }

@@ -38,6 +38,8 @@ class PairsTest {
     private static final int MAX_STEPS = 40;
     private static final PairCluster INITIAL = new PairCluster();
 
+    private static final PairCluster INSTANT = new PairCluster(true);
+
     private enum Space {
         ROOM,
         /** The first operation fits, and no further work does. */
@@ -263,7 +265,8 @@ class PairsTest {
         }
 
         private PairCluster beforeBeginning() {
-            PairCluster cluster = new PairCluster(INITIAL);
+            PairCluster cluster =
+                    new PairCluster(first == LongOperation.INSTANT_RESTORE ? INSTANT : INITIAL);
             // The leader cannot count work that it has planned but not applied.
             cluster.storage.stopsAtHeadroom = isEarly();
             if (space == Space.TIGHT) {

@@ -122,6 +122,9 @@ import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceProgress;
+import io.ashlar.metadata.model.SourceRow;
+import io.ashlar.metadata.model.SourceStatus;
 import io.ashlar.metadata.model.SparedIds;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.StoreRow;
@@ -410,6 +413,29 @@ public final class Samples {
             new SnapshotLabels(new SnapshotKey(VOLUME, new SnapshotId(9)), LABELS);
     private static final StoreRow STORE =
             new StoreRow("main", "s3://b/p", "0a1b", "sealed", "/kit");
+    private static final SourceRow.Claim SOURCE_CLAIM = new SourceRow.Claim(7, new UUID(9, 8));
+    private static final SourceRow SOURCE =
+            new SourceRow(
+                    VOLUME,
+                    new UUID(9, 7),
+                    new RewriteSource(
+                            RewriteSource.Kind.RESTORE,
+                            "db@monday",
+                            "c/1/2",
+                            0,
+                            "/store",
+                            "/key",
+                            true),
+                    List.of(4096L, 0L, 8192L),
+                    Optional.of(SOURCE_CLAIM),
+                    new SourceProgress(
+                            true,
+                            "away",
+                            2,
+                            4096,
+                            1 << 20,
+                            List.of(new SourceProgress.Sample(5, -6))),
+                    3);
     private static final ReceiverRow RECEIVER =
             new ReceiverRow(
                     "admins",
@@ -696,7 +722,11 @@ public final class Samples {
                 new Event.ReceiverAdded(RECEIVER),
                 new Event.ReceiverRemoved("admins", RECEIVER.id()),
                 new Event.ReceiverTestRequested("admins", RECEIVER.id()),
-                new Event.DeliveryRecorded("admins", RECEIVER.id(), RECEIVER.delivery()));
+                new Event.DeliveryRecorded("admins", RECEIVER.id(), RECEIVER.delivery()),
+                new Event.CreatedFromSource(new Event.SourceAbandoned(VOLUME), SOURCE),
+                new Event.SourceChanged(VOLUME, 2, Optional.of(SOURCE)),
+                new Event.SourceChanged(VOLUME, 3, Optional.empty()),
+                new Event.SourceAbandoned(VOLUME));
     }
 
     static List<Command> commands() {
@@ -924,7 +954,19 @@ public final class Samples {
                 new Command.AddReceiver(RECEIVER),
                 new Command.RemoveReceiver("admins", RECEIVER.id()),
                 new Command.TestReceiver("admins", RECEIVER.id()),
-                new Command.RecordDelivery("admins", RECEIVER.id(), RECEIVER.delivery()));
+                new Command.RecordDelivery("admins", RECEIVER.id(), RECEIVER.delivery()),
+                new Command.CreateFromSource(
+                        new Command.CreateVolume(
+                                SOURCE.id(), "db", 1 << 20, 0, new VolumePolicy(2, 1)),
+                        SOURCE.id(),
+                        SOURCE.source(),
+                        SOURCE.dataBytes(),
+                        SOURCE.progress()),
+                new Command.ClaimSource(VOLUME, 2, SOURCE_CLAIM),
+                new Command.ReportSource(VOLUME, SOURCE_CLAIM, SOURCE.progress()),
+                new Command.ChangeSource(VOLUME, SOURCE.source()),
+                new Command.AbandonSource(VOLUME),
+                new Command.RemoveSource(VOLUME));
     }
 
     private static final ServerReport REPORT =
@@ -1127,7 +1169,9 @@ public final class Samples {
                                                                         6)),
                                                         List.of(0, 900),
                                                         7,
-                                                        8))))));
+                                                        8))))),
+                new Ask.Of(new Query.ListSources(Optional.of(VOLUME))),
+                new Ask.Of(new Query.ListSources(Optional.empty())));
     }
 
     static List<Reply> replies() {
@@ -1672,7 +1716,20 @@ public final class Samples {
                 new Reply.Answered(new Answer.Clients(List.of(CLIENT), true)),
                 new Reply.Answered(
                         new Answer.Avoidance(new Avoided(Set.of(SERVER), Set.of(DEVICE)))),
-                new Reply.Answered(new Answer.Avoidance(Avoided.NONE)));
+                new Reply.Answered(new Answer.Avoidance(Avoided.NONE)),
+                new Reply.Answered(
+                        new Answer.Sources(
+                                List.of(
+                                        new SourceStatus(
+                                                SOURCE,
+                                                SourceStatus.State.FAILING,
+                                                "db",
+                                                1 << 20,
+                                                "r1",
+                                                Optional.of(new HostPort("s1", 10809)),
+                                                4)))),
+                new Reply.Answered(
+                        new Answer.TablePart(List.of(new TableRow.Source(SOURCE)), true)));
     }
 
     /** Puts one row into every table. */
@@ -1702,6 +1759,7 @@ public final class Samples {
         tables.table(Schema.SELECTED).put(VOLUME, SELECTED);
         tables.table(Schema.STORES).put(STORE.name(), STORE);
         tables.table(Schema.RECEIVERS).put(RECEIVER.name(), RECEIVER);
+        tables.table(Schema.SOURCES).put(VOLUME, SOURCE);
         tables.table(Schema.CALENDARS).put(7L, CALENDAR);
         tables.table(Schema.PROTECTED_JOBS).put(77L, 77L);
         tables.table(Schema.DELETED_VOLUMES).put(DELETED.key(), DELETED);

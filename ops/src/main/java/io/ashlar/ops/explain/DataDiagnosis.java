@@ -55,6 +55,14 @@ final class DataDiagnosis {
                                     fault.cause(),
                                     "Its points can be read and cloned.",
                                     ""));
+            case SOURCE ->
+                    List.of(
+                            new Finding(
+                                    Urgency.NOTICE,
+                                    "it is still copying its data",
+                                    fault.cause(),
+                                    "It can have no snapshot or backup until then.",
+                                    Count.sentence(fault.remedy(volume))));
             default -> List.of();
         };
     }

@@ -85,7 +85,8 @@ final class VolumeCauses {
 
     private void examine(VolumeFault fault) {
         switch (fault.kind()) {
-            case POWER_LOSS, NO_PARENT, WAITS_FOR_DEVICE -> addFault(fault, Urgency.STOPPED);
+            case POWER_LOSS, NO_PARENT, NO_SOURCE, WAITS_FOR_DEVICE ->
+                    addFault(fault, Urgency.STOPPED);
             case PARENT_STALE, PARENT_OVERRIDDEN, UNREPORTED -> addFault(fault, Urgency.UNKNOWN);
             case NO_KEY ->
                     view.volume()
@@ -95,7 +96,11 @@ final class VolumeCauses {
                                     addCause(new Cause.Locked(key.master()), Urgency.STOPPED));
             case NO_MIRROR, TOO_FEW_COPIES, DEVICE_FULL, SUSPECT, CUT_OFF, HUNG -> {} // by extent
             case REWRITE, UNREADABLE_BLOCK, WRITES_UNREPORTED -> {} // by problem, or in the outlook
-            case NO_PRIMARY, REPLICA, PARENT_DAMAGED, SNAPSHOT_DAMAGED -> {} // by DataDiagnosis
+            case NO_PRIMARY,
+                    REPLICA,
+                    PARENT_DAMAGED,
+                    SNAPSHOT_DAMAGED,
+                    SOURCE -> {} // by DataDiagnosis
         }
     }
 

@@ -179,6 +179,9 @@ public record EventsReport(List<Event> events) implements Report {
             case REWRITE_ENDED ->
                     "the rewrite of volume %s was %s: %s"
                             .formatted(row.volume(), row.other(), row.text());
+            case SOURCE_ENDED ->
+                    "volume %s has %s its source: %s"
+                            .formatted(row.volume(), row.other(), row.text());
             case UNKNOWN -> "an event that this version does not know";
         };
     }

@@ -73,6 +73,12 @@ public record ExportReport(
                             .formatted(missingExtents));
         }
         for (MissingOrigin origin : missingOrigins) {
+            if (origin.snapshot() == origin.volume()) { // see Origin.external
+                text.append(
+                        "extent %d has not copied %d blocks from its backup or NBD export, left out\n"
+                                .formatted(origin.extent(), origin.blocks()));
+                continue;
+            }
             text.append(
                     "extent %d inherits %d blocks from snapshot %d of volume %d, left out: name a device that has it with --origin\n"
                             .formatted(

@@ -53,6 +53,10 @@ final class FoundOrigins {
 
     /** A warning if the volume or one of its snapshots needs a parent that is not recovered. */
     Optional<String> doubt(FoundVolume volume) {
+        if (labelled(volume, HEAD).filter(Origin::isExternal).isPresent()) {
+            return Optional.of(
+                    "its instant restore or live import had not ended: the blocks that it had not copied would read as zeros");
+        }
         return inheriting(volume)
                 .flatMap(id ->
                         labelled(volume, id).filter(origin -> !isRecovered(origin)).stream()

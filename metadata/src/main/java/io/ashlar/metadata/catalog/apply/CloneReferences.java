@@ -120,7 +120,7 @@ final class CloneReferences {
         VolumeRow now = volume.asDeleted().withOrigin(Optional.empty());
         tables.volumes().put(volume.id(), now);
         releaseName(tables, now);
-        release(tables, volume.origin()); // its snapshots hold their own references
+        release(tables, volume.parent()); // its snapshots hold their own references
         removeIfUnused(tables, now);
     }
 
@@ -139,7 +139,7 @@ final class CloneReferences {
             return new Stale("volume " + e.volume() + " or its lease changed");
         }
         tables.volumes().put(e.volume(), row.get().withOrigin(Optional.empty()));
-        release(tables, row.get().origin());
+        release(tables, row.get().parent());
         return new Applied(new Answer.Done());
     }
 

@@ -52,6 +52,10 @@ public final class EventApplier {
             case Event.VolumePurged e -> DeletionChanges.purged(tables, e);
             case Event.VolumeSettingsChanged e -> SettingsChanges.changed(tables, e);
             case Event.CreatedWithSettings e -> SettingsChanges.created(tables, e);
+            case Event.CreatedFromSource e ->
+                    SourceChanges.created(tables, e.row(), apply(tables, e.creation()));
+            case Event.SourceChanged e -> SourceChanges.changed(tables, e);
+            case Event.SourceAbandoned e -> SourceChanges.abandoned(tables, e);
             case Event.DeletionConfigured e -> DeletionChanges.configured(tables, e);
             case Event.SnapshotsPlanned e -> SnapshotChanges.planned(tables, e);
             case Event.SnapshotTaken e -> SnapshotChanges.taken(tables, e);

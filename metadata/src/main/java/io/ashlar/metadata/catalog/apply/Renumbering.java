@@ -43,6 +43,8 @@ public final class Renumbering {
             case Event.Delegated e -> e.with(fit(e.change()));
             case Event.Conditional e -> new Event.Conditional(e.expected(), fit(e.change()));
             case Event.VolumeCreated e -> created(e);
+            case Event.CreatedFromSource e ->
+                    new Event.CreatedFromSource(fit(e.creation()), e.row());
             case Event.CreatedWithSettings e ->
                     new Event.CreatedWithSettings(created(e.creation()), e.settings());
             case Event.VolumeGrown e -> grown(e);

@@ -150,7 +150,7 @@ public final class ClusterHealth {
         // During a move, a volume may have enough mirrors, but on too few servers.
         boolean incomplete = degradedIds.contains(id) || unsettled.contains(id);
         if (withoutMirror.contains(id)
-                || isOut(health.parents().of(volume.origin()))
+                || isOut(health.parents().of(volume))
                 || isOut(health.keys().of(volume))) {
             unavailable.add(volume);
         } else if (affected.contains(id)

@@ -50,7 +50,7 @@ final class Examination {
     VolumeCondition run() {
         volume.extents().forEach(id -> examine(health.tables().extents().require(id)));
 
-        Dependency needs = health.parents().of(volume.origin()).and(health.keys().of(volume));
+        Dependency needs = health.parents().of(volume).and(health.keys().of(volume));
         List<VolumeFault> faults = new ArrayList<>(needs.faults());
         addLostBlocks(faults);
         ReplicationHealth.roleFault(health.tables(), volume.id()).ifPresent(faults::add);

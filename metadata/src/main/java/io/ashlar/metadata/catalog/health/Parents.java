@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.LostRange;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
@@ -39,8 +40,13 @@ final class Parents {
         this.lost = lost;
     }
 
+    /** Returns the state of a volume's parent snapshot or external source. */
+    Dependency of(VolumeRow volume) {
+        return volume.hasSource() ? ExternalSources.of(tables, volume) : of(volume.parent());
+    }
+
     /** Returns the state of a parent snapshot and of its ancestors. */
-    Dependency of(Optional<Origin> parent) {
+    private Dependency of(Optional<Origin> parent) {
         if (parent.isEmpty()) {
             return Dependency.NONE;
         }

@@ -117,7 +117,9 @@ public final class Problems {
                         tables
                                 .volumes()
                                 .get(range.volume())
-                                .map(volume -> range.problem(VolumeNames.of(tables, volume)))
+                                .map(volume ->
+                                        range.problem(
+                                                VolumeNames.of(tables, volume), volume.hasSource()))
                                 .stream())
                 .sorted(Comparator.comparing(Problem::subject))
                 .limit(ProblemKind.MAX_LISTED)

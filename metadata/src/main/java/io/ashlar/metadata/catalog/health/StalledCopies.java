@@ -80,10 +80,12 @@ final class StalledCopies {
                         .distinct()
                         .sorted()
                         .toList();
-        return "the flatten of volume '%s' has not advanced for %s minutes, and is still retried: it needs a reachable parent and all its own mirrors in sync, so %s"
+        return "the %s of volume '%s' has not advanced for %s minutes, and is still retried: it needs a reachable %s and all its own mirrors in sync, so %s"
                 .formatted(
+                        volume.hasSource() ? "copy" : "flatten",
                         name,
                         StalledCopy.LIMIT.toMinutes(),
+                        volume.hasSource() ? "source" : "parent",
                         steps.isEmpty()
                                 ? "check the log of "
                                         + volume.lease()
@@ -96,7 +98,7 @@ final class StalledCopies {
     /** Returns the extents of a clone and of its ancestors. */
     private static List<ExtentId> extentsToFlatten(TablesView tables, VolumeRow volume) {
         List<ExtentId> extents = new ArrayList<>(volume.extents());
-        Optional<Origin> parent = volume.origin();
+        Optional<Origin> parent = volume.parent();
         while (parent.isPresent()) {
             SnapshotRow snapshot = tables.snapshots().require(parent.get().key());
             snapshot.cuts().forEach(cut -> extents.add(cut.extent()));

@@ -125,6 +125,14 @@ public final class CommandPlanner {
                             tables,
                             leader,
                             SettingsPlans.parse(c.settings()));
+            case Command.CreateFromSource c ->
+                    SourcePlans.create(
+                            tables, leader, c, creation -> dispatch(tables, leader, creation));
+            case Command.ClaimSource c -> SourcePlans.claim(tables, c);
+            case Command.ReportSource c -> SourcePlans.report(tables, c);
+            case Command.ChangeSource c -> SourcePlans.change(tables, c);
+            case Command.AbandonSource c -> SourcePlans.abandon(tables, c);
+            case Command.RemoveSource c -> SourcePlans.remove(tables, c);
             case Command.CloneWithSettings c ->
                     ClonePlans.clone(
                             tables, leader, c.creation(), SettingsPlans.parse(c.settings()));

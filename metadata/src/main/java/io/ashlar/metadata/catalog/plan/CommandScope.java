@@ -15,6 +15,7 @@ import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -64,6 +65,7 @@ record CommandScope(Role role, List<String> names, String text) {
     static CommandScope of(TablesView tables, Command command) {
         return switch (command) {
             case Command.CreateVolume c -> volumes(List.of(c.name()), "%s was created");
+            case Command.RemoveSource _ -> volumes(List.of(), "");
             case Command.CloneSnapshot c ->
                     volumes(List.of(c.name(), c.volume()), "a clone was created");
             case Command.GrowVolume c -> volume(tables, c.volume(), "%s grew");
@@ -94,6 +96,13 @@ record CommandScope(Role role, List<String> names, String text) {
                     volumes(List.of(c.volume()), "the settings of %s were changed");
             case Command.CreateWithSettings c -> of(tables, c.creation());
             case Command.CloneWithSettings c -> of(tables, c.creation());
+            case Command.CreateFromSource c -> {
+                // Only an administrator may make a runner connect to an address.
+                CommandScope scope = of(tables, c.creation());
+                yield c.source().kind() == RewriteSource.Kind.RESTORE
+                        ? scope
+                        : new CommandScope(Role.ADMIN, scope.names, scope.text);
+            }
             case Command.PublishVolume c -> export(c.volume(), "was published to " + c.node());
             case Command.PublishToHost c ->
                     export(

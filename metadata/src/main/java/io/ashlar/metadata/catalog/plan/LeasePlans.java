@@ -113,6 +113,12 @@ final class LeasePlans {
                     "volume '%s' has snapshots or is a clone, and server '%s' runs a version without support for snapshots: upgrade it on that server"
                             .formatted(volume.name(), server));
         }
+        if (report != null && !Feature.EXTERNAL_SOURCES.supportedBy(report) && volume.hasSource()) {
+            throw new Refusal(
+                    ErrorCode.WRONG_VERSION,
+                    "volume '%s' reads from a backup or an NBD export, and server '%s' runs a version that cannot: upgrade it"
+                            .formatted(volume.name(), server));
+        }
         if (report != null && !Feature.PUBLICATIONS.supportedBy(report) && published) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,

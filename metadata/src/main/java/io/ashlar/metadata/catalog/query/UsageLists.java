@@ -99,7 +99,7 @@ public final class UsageLists {
                         .map(volume ->
                                 new VolumeContent(
                                         volume.row().id(),
-                                        volume.row().origin().isPresent()
+                                        volume.row().parent().isPresent()
                                                 ? parent(tables, volume)
                                                 : "",
                                         volume.known() ? volume.data(true, _ -> false) : -1,

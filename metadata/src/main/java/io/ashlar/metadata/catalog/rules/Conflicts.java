@@ -22,10 +22,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks every event against the rewrites, replication groups, holds, host keys and delete
- * protection, so that no command needs a check of its own. The leader checks an event when it plans
- * it. Every peer checks it again when it applies it, because a rewrite or a hold may have begun in
- * between.
+ * Checks every event against the rewrites, external sources, replication groups, holds, host keys
+ * and delete protection, so that no command needs a check of its own. The leader checks an event
+ * when it plans it. Every peer checks it again when it applies it, because a rewrite or a hold may
+ * have begun in between.
  */
 public final class Conflicts {
 
@@ -102,7 +102,8 @@ public final class Conflicts {
                             .or(() -> HostKeyRule.ofName(tables, e.volume(), e.to()));
             case Event.HostKeyChanged e -> e.next().flatMap(key -> HostKeyRule.ofKey(tables, key));
             case Event.VolumeLabelled e -> labels(tables, e);
-            case Event.RewriteStarted e -> fenced(tables, e.row().volume());
+            case Event.RewriteStarted e ->
+                    fenced(tables, e.row().volume()).or(() -> copying(tables, e.row().volume()));
             // The change inside is checked when it is planned and applied itself.
             case Event.Conditional _, Event.Delegated _ -> Optional.empty();
             case Event.BackupRecorded _,
@@ -190,6 +191,9 @@ public final class Conflicts {
                     Event.VolumeCreated _,
                     Event.VolumeSettingsChanged _,
                     Event.CreatedWithSettings _,
+                    Event.CreatedFromSource _,
+                    Event.SourceAbandoned _,
+                    Event.SourceChanged _,
                     Event.VolumePurged _,
                     Event.VolumeTrimmed _,
                     Event.VolumeUndeleted _ ->
@@ -217,7 +221,11 @@ public final class Conflicts {
             TablesView tables, Stream<SnapshotRow> planned) {
         List<VolumeId> volumes = planned.map(SnapshotRow::volume).toList();
         return Stream.concat(
-                        volumes.stream().flatMap(id -> rewritten(tables, id).stream()),
+                        volumes.stream()
+                                .flatMap(id ->
+                                        rewritten(tables, id)
+                                                .or(() -> copying(tables, id))
+                                                .stream()),
                         volumes.stream().flatMap(id -> fenced(tables, id).stream()))
                 .findFirst();
     }
@@ -237,6 +245,13 @@ public final class Conflicts {
     /** Refuses what would expose or disturb the volume's rewrite. */
     private static Optional<Answer.Rejected> rewritten(TablesView tables, VolumeId volume) {
         return RewriteRule.busy(tables, volume).map(Conflicts::inUse);
+    }
+
+    /**
+     * Refuses what needs all of the volume's data, while it still reads from an external source.
+     */
+    private static Optional<Answer.Rejected> copying(TablesView tables, VolumeId volume) {
+        return SourceRule.busy(tables, volume).map(Conflicts::inUse);
     }
 
     /** Refuses what would expose or disturb the volume's replication. */

@@ -27,9 +27,9 @@ public final class FlattenRule {
     private FlattenRule() {}
 
     /**
-     * Whether a clone must copy its parent's data: on request, if its chain is too deep, or if the
-     * parent is deleted and either is {@link #toRelease}, or it or an ancestor has fewer mirrors
-     * than the clone.
+     * Whether a clone must copy its parent's data: on request, if the parent is an external source,
+     * if its chain is too deep, or if the parent is deleted and either is {@link #toRelease}, or it
+     * or an ancestor has fewer mirrors than the clone.
      */
     public static boolean mustCopy(TablesView tables, VolumeRow volume) {
         return mustCopy(tables, volume, parent -> Views.snapshots(tables, parent));
@@ -42,7 +42,7 @@ public final class FlattenRule {
             return false;
         }
         Origin origin = volume.origin().get();
-        if (volume.flattening() || origin.remote()) {
+        if (volume.flattening() || origin.isExternal() || origin.remote()) {
             return true;
         }
         if (!tables.snapshots().require(origin.key()).deleted()) {

@@ -32,7 +32,7 @@ public final class ProjectedDeletion {
     public ProjectedDeletion volume(VolumeId id) {
         VolumeSpace volume = affected.computeIfAbsent(id, accounts::volume);
         if (deletedVolumes.add(id)) {
-            volume.row().origin().ifPresent(this::release);
+            volume.row().parent().ifPresent(this::release);
             volume.snapshots().forEach(this::snapshot);
         }
         return this;

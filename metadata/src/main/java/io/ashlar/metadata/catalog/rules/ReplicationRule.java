@@ -222,6 +222,9 @@ public final class ReplicationRule {
         if (before.isEmpty() && groupOf(tables, volume.id()).isPresent()) {
             return Optional.of(name + "is in a replication group already");
         }
+        if (volume.hasSource()) {
+            return SourceRule.busy(tables, volume.id());
+        }
         if (before.isEmpty()
                 && next.role() != GroupRole.PRIMARY
                 && (!volume.lease().equals(Lease.NEVER) || volume.origin().isPresent())) {

@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntFunction;
 
 /** Lookups on rewrites, shared by planning, applying and queries. */
 public final class RewriteRule {
@@ -32,19 +34,20 @@ public final class RewriteRule {
     }
 
     /**
-     * Whether a restore has created all these volumes, and has not ended. Their schedules wait for
-     * it.
+     * Whether a restore or live import has created all these volumes, and has not ended. Their
+     * schedules wait for it.
      */
     public static boolean areBeingFilled(TablesView tables, List<VolumeId> volumes) {
         return !volumes.isEmpty()
                 && volumes.stream()
                         .allMatch(id ->
-                                tables.rewrites()
-                                        .get(id)
-                                        .filter(row ->
-                                                row.progress().undo()
-                                                        == RewriteProgress.Undo.DELETION)
-                                        .isPresent());
+                                SourceRule.of(tables, id).isPresent()
+                                        || tables.rewrites()
+                                                .get(id)
+                                                .filter(row ->
+                                                        row.progress().undo()
+                                                                == RewriteProgress.Undo.DELETION)
+                                                .isPresent());
     }
 
     /** Answers a query. */
@@ -58,22 +61,16 @@ public final class RewriteRule {
     }
 
     /**
-     * Returns the space that rewrites and transfers to replicas have reserved, whether they run or
-     * are interrupted.
+     * Returns the space that rewrites, external sources and transfers to replicas have reserved,
+     * whether they run or are interrupted.
      */
     public static Map<MirrorId, Reservation> reservations(TablesView tables) {
         Map<MirrorId, Reservation> reservations = new HashMap<>();
         for (RewriteRow row : tables.rewrites().rows()) {
-            List<ExtentId> extents = tables.volumes().require(row.volume()).extents();
-            for (int index = 0; index < extents.size(); index++) {
-                Reservation reservation = row.progress().reservation(index);
-                if (reservation.totalBytes() > 0) {
-                    tables.extents()
-                            .require(extents.get(index))
-                            .mirrors()
-                            .forEach(mirror -> reservations.put(mirror, reservation));
-                }
-            }
+            reserve(tables, row.volume(), row.progress()::reservation, reservations);
+        }
+        for (SourceRow row : SourceRule.needed(tables)) {
+            reserve(tables, row.volume(), row::reservation, reservations);
         }
         tables.table(Schema.REPLICA_SPACE)
                 .scan((extent, row) ->
@@ -88,11 +85,31 @@ public final class RewriteRule {
         return reservations;
     }
 
+    private static void reserve(
+            TablesView tables,
+            VolumeId volume,
+            IntFunction<Reservation> byExtent,
+            Map<MirrorId, Reservation> reservations) {
+        List<ExtentId> extents = tables.volumes().require(volume).extents();
+        for (int index = 0; index < extents.size(); index++) {
+            Reservation reservation = byExtent.apply(index);
+            if (reservation.totalBytes() > 0) {
+                tables.extents()
+                        .require(extents.get(index))
+                        .mirrors()
+                        .forEach(mirror -> reservations.put(mirror, reservation));
+            }
+        }
+    }
+
     /** Returns what a rewrite has yet to store in each mirror of an extent, including a new one. */
     public static long remainingBytes(TablesView tables, ExtentRow extent) {
         return tables.rewrites()
                 .get(extent.volume())
                 .map(row -> row.progress().reservation(extent.index()).remainingBytes())
+                .or(() ->
+                        SourceRule.of(tables, extent.volume())
+                                .map(row -> row.remainingBytes(extent.index())))
                 .or(() ->
                         tables.table(Schema.REPLICA_SPACE)
                                 .get(extent.id())

@@ -144,7 +144,8 @@ public final class SpaceRule {
         return needs;
     }
 
-    private Optional<String> shortage(Map<DeviceId, Long> needs) {
+    /** Returns the reason if a device cannot take its additional bytes. */
+    public Optional<String> shortage(Map<DeviceId, Long> needs) {
         return needs.entrySet().stream()
                 .filter(need -> !fits(need.getKey(), need.getValue()))
                 .findFirst()

@@ -45,6 +45,12 @@ public final class StoreRule {
                     "a schedule or selector uses store '%s': see 'ashlar backup schedules'"
                             .formatted(row.name()));
         }
+        if (tables.table(Schema.SOURCES).rows().stream()
+                .anyMatch(source -> source.source().keyFile().equals(reference))) {
+            return Optional.of(
+                    "an instant restore from store '%s' has not ended: see 'ashlar source list'"
+                            .formatted(row.name()));
+        }
         return tables.rewrites().rows().stream()
                 .filter(rewrite -> rewrite.source().keyFile().equals(reference))
                 .findAny()

@@ -73,7 +73,7 @@ public final class Views {
      */
     private static List<ExtentCut> originCuts(
             TablesView tables, VolumeRow volume, List<SnapshotRow> snapshots) {
-        return volume.origin()
+        return volume.parent()
                 .or(() -> snapshots.stream().flatMap(row -> row.origin().stream()).findFirst())
                 .flatMap(origin -> tables.snapshots().get(origin.key()))
                 .map(SnapshotRow::cuts)

@@ -44,7 +44,7 @@ public final class VolumeSpace {
      * older snapshots.
      */
     public Optional<Origin> parent() {
-        return row.origin()
+        return row.parent()
                 .or(() -> snapshots.stream().flatMap(each -> each.origin().stream()).findFirst());
     }
 

@@ -136,7 +136,7 @@ final class RecoveryData {
             return Stream.of(
                     new Expendable.Volume(
                             deleted.get(),
-                            tables.volumes().require(volume).origin(),
+                            tables.volumes().require(volume).parent(),
                             deleted.get().keepSnapshots() ? List.of() : snapshots));
         }
         return Stream.concat(

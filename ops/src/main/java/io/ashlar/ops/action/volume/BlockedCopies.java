@@ -104,7 +104,7 @@ public final class BlockedCopies {
     private static StorageException blocked(UnreadableRange range, VolumeView view) {
         return new StorageException(
                 ErrorCode.CORRUPT,
-                range.problem(VolumeReference.of(view)).message()
+                range.problem(VolumeReference.of(view), view.volume().hasSource()).message()
                         + "; the copy is retried in the background");
     }
 }

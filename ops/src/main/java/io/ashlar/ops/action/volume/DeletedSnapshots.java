@@ -128,7 +128,7 @@ public final class DeletedSnapshots {
 
     private void followRecoverable(VolumeView view) {
         String name = VolumeReference.of(view);
-        view.volume().origin().ifPresent(origin -> use(origin, name));
+        view.volume().parent().ifPresent(origin -> use(origin, name));
         view.namedSnapshots()
                 .forEach(row ->
                         row.origin().ifPresent(origin -> use(origin, name + "@" + row.name())));

@@ -146,7 +146,7 @@ record Volume(
                 new Policy(settings.byKey()),
                 row.policy().key().isPresent(),
                 VolumeCompression.of(row.labels()).toString(),
-                row.origin().isPresent(),
+                row.parent().isPresent(),
                 row.lease().holder().map(holder -> holder.server().name()),
                 health.map(known ->
                         known.state(row.policy().mirrors()).name().toLowerCase(Locale.ROOT)),

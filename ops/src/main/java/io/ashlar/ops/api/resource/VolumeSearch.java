@@ -130,7 +130,7 @@ final class VolumeSearch {
 
     private boolean matches(VolumeRow row) {
         return ListFilters.hasLabel(call, row.labels())
-                && (parent.isEmpty() || parent.equals(row.origin().map(Origin::volume)))
+                && (parent.isEmpty() || parent.equals(row.parent().map(Origin::volume)))
                 && id.stream().allMatch(wanted -> wanted == row.id().value());
     }
 }

@@ -44,7 +44,7 @@ final class ContentSource {
     static Optional<String> of(ClusterCalls cluster, VolumeRow volume) {
         return Optional.ofNullable(volume.labels().get(LABEL))
                 .or(() ->
-                        volume.origin()
+                        volume.parent()
                                 .flatMap(origin -> parent(cluster, origin))
                                 .map(parent -> id(volume.name(), parent)));
     }

@@ -1,0 +1,110 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.id.VolumeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/**
+ * The external source of a volume: the backup of an instant restore, or the NBD export of a live
+ * import. The volume reads from it while its {@link Origin} is external. The row stays after that,
+ * and after the volume's deletion, until a runner has released the backup's hold.
+ *
+ * @param id the id of the backup's hold
+ * @param dataBytes the source's data in each extent, which is reserved on the devices
+ * @param version the number of changes of this row
+ */
+@Internal
+public record SourceRow(
+        VolumeId volume,
+        UUID id,
+        RewriteSource source,
+        List<Long> dataBytes,
+        Optional<Claim> claim,
+        SourceProgress progress,
+        long version) {
+
+    /** The most sources of a cluster. */
+    public static final int MAX_SOURCES = 1000;
+
+    /**
+     * The runner that serves a source.
+     *
+     * @param token the secret with which the runner identifies itself to the coordinator
+     */
+    @Internal
+    public record Claim(long runner, UUID token) {}
+
+    /** Copies the list. */
+    public SourceRow {
+        dataBytes = List.copyOf(dataBytes);
+    }
+
+    /** Describes the source for the volume's users. It names no store or address. */
+    public String description() {
+        return source.kind() == RewriteSource.Kind.IMPORT
+                ? "live import"
+                : "instant " + source.description();
+    }
+
+    /** Returns the data in all extents. */
+    public long totalBytes() {
+        return dataBytes.stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns the data of an extent that the background copy has not passed. */
+    public long remainingBytes(int extent) {
+        if (extent < progress.extent() || extent >= dataBytes.size()) {
+            return 0;
+        }
+        long copied = extent == progress.extent() ? progress.extentBytes() : 0;
+        return Math.max(0, dataBytes.get(extent) - copied);
+    }
+
+    /** Returns the space that each mirror of an extent has reserved. */
+    public Reservation reservation(int extent) {
+        boolean ahead = extent >= progress.extent() && extent < dataBytes.size();
+        return new Reservation(ahead ? dataBytes.get(extent) : 0, remainingBytes(extent));
+    }
+
+    /** Returns the data that the background copy has passed. */
+    public long copiedBytes() {
+        return totalBytes()
+                - IntStream.range(0, dataBytes.size()).mapToLong(this::remainingBytes).sum();
+    }
+
+    /** Returns the progress of a copy that has not ended, from 0 to 99. */
+    public int percent() {
+        return Math.clamp(100 * copiedBytes() / Math.max(1, totalBytes()), 0, 99);
+    }
+
+    /** Returns the row for a volume that has got its id. */
+    public SourceRow of(VolumeId created) {
+        return new SourceRow(created, id, source, dataBytes, claim, progress, version);
+    }
+
+    /** Returns the row after a runner has claimed it. A failure stays until that runner reports. */
+    public SourceRow claimedBy(Claim next) {
+        return new SourceRow(
+                volume,
+                id,
+                source,
+                dataBytes,
+                Optional.of(next),
+                progress.disconnected(),
+                version + 1);
+    }
+
+    /** Returns the row after a report of its runner. */
+    public SourceRow with(SourceProgress next) {
+        return new SourceRow(volume, id, source, dataBytes, claim, next, version + 1);
+    }
+
+    /** Returns the row for another way to the same content, which a runner must open again. */
+    public SourceRow with(RewriteSource next) {
+        return new SourceRow(
+                volume, id, next, dataBytes, Optional.empty(), progress.failed(""), version + 1);
+    }
+}

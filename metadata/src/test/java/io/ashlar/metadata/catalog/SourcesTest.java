@@ -1,0 +1,195 @@
+package io.ashlar.metadata.catalog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.health.Health;
+import io.ashlar.metadata.catalog.rules.RewriteRule;
+import io.ashlar.metadata.catalog.rules.SourceRule;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Reservation;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.SourceProgress;
+import io.ashlar.metadata.model.SourceRow;
+import io.ashlar.metadata.model.SourceStatus;
+import io.ashlar.metadata.model.SourceStatus.State;
+import io.ashlar.metadata.model.Verdict;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.table.MemoryTables;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Tests the rows, the reservation and the health of a volume with an external source. */
+class SourcesTest {
+
+    private static final SourceRow.Claim CLAIM =
+            new SourceRow.Claim(PairCluster.RUNNER, new UUID(1, 1));
+    private static final long WORK = PairStorage.WORK;
+
+    private final PairCluster cluster = new PairCluster(true);
+
+    private SourceStatus status() {
+        return SourceRule.list(cluster.tables, new Query.ListSources(Optional.of(cluster.db)))
+                .sources()
+                .getFirst();
+    }
+
+    private VolumeCondition condition() {
+        cluster.report();
+        return new Health(cluster.tables, cluster.group().view(), Set.of())
+                .of(cluster.volume(cluster.db));
+    }
+
+    private void report(boolean connected, String failure, long copied) {
+        cluster.accepted(new Command.ClaimSource(cluster.db, status().row().version(), CLAIM));
+        cluster.accepted(
+                new Command.ReportSource(
+                        cluster.db,
+                        CLAIM,
+                        new SourceProgress(connected, failure, 0, copied, copied, List.of())));
+    }
+
+    private Answer.Rejected refusal(Command command) {
+        return assertInstanceOf(Answer.Rejected.class, cluster.submit(command));
+    }
+
+    private static Command by(long token, Command command) {
+        return new Command.OnBehalf(token, Optional.empty(), Optional.empty(), command);
+    }
+
+    private List<Long> reserved() {
+        return RewriteRule.reservations(cluster.tables).values().stream()
+                .map(Reservation::remainingBytes)
+                .toList();
+    }
+
+    @Test
+    void theVolumeIsReadableOnlyWhileARunnerServesItsSource() {
+        assertEquals(State.WAITING, status().state());
+        assertEquals(Verdict.NO, condition().readable());
+
+        report(true, "", WORK / 4);
+        assertEquals(Verdict.YES, condition().readable());
+        assertEquals(
+                "instant restore of backup db@monday, 25% copied",
+                condition().fault(VolumeFault.Kind.SOURCE).orElseThrow().subject());
+        assertEquals(Optional.empty(), condition().tolerance());
+
+        report(false, "/store is not mounted", WORK / 4);
+        assertEquals(State.FAILING, status().state());
+        assertFalse(
+                condition().outage().orElseThrow().cause().contains("/store"),
+                "a tenant sees a path");
+
+        report(true, "", WORK / 4);
+        cluster.accepted(new Command.RemoveRunner(PairCluster.RUNNER, true));
+        assertEquals(Verdict.NO, condition().readable());
+    }
+
+    @Test
+    void theSpaceIsReservedUntilTheCopyHasPassedItOrTheVolumeIsDeleted() {
+        assertEquals(List.of(WORK, WORK), reserved());
+        report(true, "", WORK / 4);
+        assertEquals(List.of(3 * WORK / 4, 3 * WORK / 4), reserved());
+
+        cluster.accepted(new Command.DeleteVolume("db", true, true));
+        assertEquals(List.of(), reserved());
+        assertEquals(State.ENDED, status().state());
+    }
+
+    @Test
+    void aSourceThatDoesNotFitOrHasNoRunnerCreatesNoVolume() {
+        Command another = PairCluster.instantRestore(new UUID(2, 2), "another");
+        cluster.storage.leaveFree(PairStorage.CAPACITY / 10 + WORK + PairCluster.MIB);
+        cluster.report();
+        assertEquals(ErrorCode.NO_SPACE, refusal(another).code());
+
+        cluster.accepted(new Command.RemoveRunner(PairCluster.RUNNER, true));
+        assertTrue(refusal(another).message().contains("ashlar runner"));
+        assertEquals(Optional.empty(), cluster.tables.names().get("another"));
+    }
+
+    @Test
+    void whatNeedsAllDataIsRefusedWithTheReason() {
+        for (Command command :
+                List.of(
+                        new Command.PlanSnapshots(
+                                new UUID(2, 2),
+                                List.of(new Command.WantedSnapshot("db", "early")),
+                                cluster.millis,
+                                false),
+                        LongOperation.startRewrite(
+                                cluster.volume(cluster.db),
+                                new UUID(2, 3),
+                                RewriteAttempt.BACKUP,
+                                true),
+                        PairReplication.create(false),
+                        new Command.RemoveSource(cluster.db))) {
+            assertTrue(
+                    refusal(command).message().contains("still copying its data"),
+                    command::toString);
+        }
+    }
+
+    @Test
+    void aRunnerThatHasLostItsClaimChangesNothing() {
+        long version = status().row().version();
+        report(true, "", 0);
+        SourceRow.Claim late = new SourceRow.Claim(PairCluster.RUNNER, new UUID(1, 2));
+
+        assertEquals(
+                ErrorCode.CONFLICT,
+                refusal(new Command.ClaimSource(cluster.db, version, late)).code());
+        assertEquals(
+                ErrorCode.CONFLICT,
+                refusal(
+                                new Command.ReportSource(
+                                        cluster.db, late, SourceProgress.initial(List.of())))
+                        .code());
+    }
+
+    @Test
+    void onlyAnAdministratorMakesTheClusterConnectToAnAddress() {
+        cluster.accepted(ApiCluster.newToken("tenant", Role.VOLUMES, "t-", Quota.NONE));
+        long tenant = cluster.tables.tokens().rows().getLast().id();
+        RewriteSource export =
+                new RewriteSource(
+                        RewriteSource.Kind.IMPORT, "nbd://host/", "", 4096, "", "", false);
+        Command start =
+                new Command.CreateFromSource(
+                        new Command.CreateVolume(
+                                new UUID(2, 2), "t-vm", 4096, 0, PairCluster.TWO_MIRRORS),
+                        new UUID(2, 2),
+                        export,
+                        List.of(4096L),
+                        SourceProgress.initial(List.of()));
+
+        assertEquals(ErrorCode.DENIED, refusal(by(tenant, start)).code());
+        assertEquals(
+                ErrorCode.DENIED,
+                refusal(by(tenant, new Command.ChangeSource(cluster.db, export))).code());
+        cluster.accepted(by(tenant, PairCluster.instantRestore(new UUID(2, 3), "t-db")));
+        cluster.accepted(by(cluster.token, start));
+    }
+
+    @Test
+    void anExportOfTheTablesHasTheSource() {
+        report(true, "", WORK / 2);
+        MemoryTables imported = new MemoryTables();
+        TableCopy.read(cluster.tables, row -> TableCopy.put(imported, row));
+        TableCopy.complete(imported);
+
+        assertEquals(Optional.of(status().row()), SourceRule.of(imported, cluster.db));
+    }
+}
