@@ -12,6 +12,12 @@ public interface BlockSource {
     /** Reads {@code count} blocks. Blocks beyond the end of the source read as zeros. */
     void read(long first, int count, Reply<Payload> reply);
 
+    /** Like {@link #read}, for the copy of the source, which yields to clients. */
+    @Internal
+    default void readInBackground(long first, int count, Reply<Payload> reply) {
+        read(first, count, reply);
+    }
+
     /** Returns the block status of {@code count} blocks, as {@code PageImage} kinds. */
     void survey(long first, int count, Reply<byte[]> reply);
 

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
@@ -13,9 +14,7 @@ import io.ashlar.dataplane.volume.Together;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -25,9 +24,13 @@ import java.util.function.Consumer;
  */
 public final class ByteAccess {
 
+    /** The most fetched blocks that wait to be stored: 16 MiB. */
+    private static final int MAX_STORING_BLOCKS = 4096;
+
     private final VolumeCoordinator volume;
     private final BlockCipher cipher;
     private final BlockLocks locks = new BlockLocks();
+    private int storingBlocks;
 
     /**
      * Wraps a volume. All changes of the volume must go through this object.
@@ -199,10 +202,36 @@ public final class ByteAccess {
      * @param data the blocks to copy; bit 0 stands for block {@code first}
      */
     void copyInherited(long first, int count, BitSet data, Reply<Done> reply) {
-        volume.read(
+        volume.readInBackground(
                 first,
                 count,
                 Reply.then(blocks -> copyInherited(first, data, blocks, reply), reply));
+    }
+
+    /**
+     * Stores blocks that a client's read has fetched from the origin, unless they are zeros or no
+     * longer inherited. The client does not wait for that. Blocks that do not fit are left to the
+     * copy of the origin.
+     */
+    @Internal
+    public void storeFetched(long first, Payload blocks) {
+        BitSet data = new BitSet();
+        data.set(0, blocks.blocks());
+        data.andNot(zeroRuns(blocks));
+        if (data.isEmpty()
+                || storingBlocks >= MAX_STORING_BLOCKS
+                || volume.freeBytes(layout().indexOf(first)) < blocks.bytes().length) {
+            return;
+        }
+        storingBlocks += blocks.blocks();
+        Runnable ended = () -> storingBlocks -= blocks.blocks();
+        copyInherited(first, data, blocks, Reply.of(_ -> ended.run(), (_, _) -> ended.run()));
+    }
+
+    private static BitSet zeroRuns(Payload blocks) {
+        BitSet zeros = new BitSet();
+        ZeroBlocks.in(blocks.bytes()).forEach(run -> zeros.set((int) run.first(), (int) run.end()));
+        return zeros;
     }
 
     private void copyInherited(long first, BitSet data, Payload blocks, Reply<Done> reply) {
@@ -238,21 +267,38 @@ public final class ByteAccess {
         return volume.layout();
     }
 
+    /** Writes the selected blocks. A source without block status has zeros, which are trimmed. */
     private void write(long first, BitSet which, Payload blocks, Reply<Done> reply) {
-        Map<Integer, Integer> runs = new LinkedHashMap<>();
-        int from = which.nextSetBit(0);
-        while (from >= 0) {
-            int to = which.nextClearBit(from);
-            runs.put(from, to - from);
-            from = which.nextSetBit(to);
-        }
-        if (runs.isEmpty()) {
+        BitSet zeros = zeroRuns(blocks);
+        zeros.and(which);
+        which.andNot(zeros);
+        List<BlockRange> written = runs(which);
+        List<BlockRange> trimmed = runs(zeros);
+        if (written.isEmpty() && trimmed.isEmpty()) {
             reply.done(Done.DONE);
             return;
         }
-        Together<Done> all = new Together<>(runs.size(), Done.DONE, reply);
-        runs.forEach((at, count) ->
-                volume.write(first + at, blocks.slice(at, count), false, all.part()));
+        Together<Done> all = new Together<>(written.size() + trimmed.size(), Done.DONE, reply);
+        for (BlockRange run : written) {
+            volume.write(
+                    first + run.first(),
+                    blocks.slice((int) run.first(), run.count()),
+                    false,
+                    all.part());
+        }
+        trimmed.forEach(
+                run -> volume.zero(first + run.first(), run.count(), true, false, all.part()));
+    }
+
+    private static List<BlockRange> runs(BitSet blocks) {
+        List<BlockRange> runs = new ArrayList<>();
+        int from = blocks.nextSetBit(0);
+        while (from >= 0) {
+            int to = blocks.nextClearBit(from);
+            runs.add(new BlockRange(from, to - from));
+            from = blocks.nextSetBit(to);
+        }
+        return runs;
     }
 
     /**

@@ -309,6 +309,10 @@ final class ExtentCoordinator implements Writes.Listener {
         whenActive(() -> reads.submit(PendingRead.ofBlocks(range, reply)));
     }
 
+    void readInBackground(BlockRange range, Reply<Payload> reply) {
+        whenActive(() -> reads.submit(PendingRead.inBackground(range, reply)));
+    }
+
     void survey(BlockRange range, Reply<BlockRuns> reply) {
         whenActive(() -> reads.submit(PendingRead.ofKinds(range, reply)));
     }

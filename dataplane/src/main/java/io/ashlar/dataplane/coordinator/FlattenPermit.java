@@ -38,6 +38,28 @@ public interface FlattenPermit {
                 public void release() {}
             };
 
+    /** The permit of a copy whose space the devices have reserved for it. */
+    FlattenPermit RESERVED =
+            new FlattenPermit() {
+                @Override
+                public boolean needsCount() {
+                    return false;
+                }
+
+                @Override
+                public Verdict ask(List<Long> bytesByExtent) {
+                    return new Verdict.Granted(0);
+                }
+
+                @Override
+                public void release() {}
+            };
+
+    /** Whether the copy must count its blocks first, to ask for their space. */
+    default boolean needsCount() {
+        return true;
+    }
+
     /** Returns the function for the space of a block, while the volume is compressed. */
     default Optional<ToIntFunction<byte[]>> storedSize() {
         return Optional.empty();

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.coordinator;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.MirrorReply;
@@ -163,8 +164,13 @@ final class Inheritance {
         int count = inherited.to() - inherited.from();
         if (read.survey()) {
             origin.runs(first, count, Reply.then(kinds -> then.done(inherited.with(kinds)), then));
+            return;
+        }
+        Reply<Payload> reply = Reply.then(found -> then.done(inherited.with(found)), then);
+        if (read.background()) {
+            origin.readInBackground(first, count, reply);
         } else {
-            origin.read(first, count, Reply.then(found -> then.done(inherited.with(found)), then));
+            origin.read(first, count, reply);
         }
     }
 }

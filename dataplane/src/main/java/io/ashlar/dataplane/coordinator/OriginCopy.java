@@ -19,10 +19,10 @@ import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Flattens a clone by copying the blocks that it inherits from its origin snapshot into its own
- * mirrors. A first pass counts the blocks, to ask for their space. A compressed clone estimates it
- * from a sample of them. A second pass copies them while the space is granted. Runs on the volume's
- * loop.
+ * Flattens a clone by copying the blocks that it inherits from its origin into its own mirrors. A
+ * first pass counts the blocks, to ask for their space, unless that is reserved. A compressed clone
+ * estimates it from a sample of them. A second pass copies them while the space is granted. Runs on
+ * the volume's loop.
  */
 public final class OriginCopy {
 
@@ -181,7 +181,7 @@ public final class OriginCopy {
         if (next < foundTo) {
             return measureSample() || copyPage();
         }
-        if (next < blocks) {
+        if (next < blocks && (counted || permit.needsCount())) {
             survey();
         } else if (!counted) {
             counted = true;
@@ -292,7 +292,7 @@ public final class OriginCopy {
         BitSet data = found.get((int) (next - foundFrom), (int) (end - foundFrom));
         int count = data.cardinality();
         if (!hasSpace(count)) {
-            if (clock.getAsLong() - countedAt > RESTART_DELAY) {
+            if (permit.needsCount() && clock.getAsLong() - countedAt > RESTART_DELAY) {
                 countAgain();
             }
             pause(ASK_INTERVAL);

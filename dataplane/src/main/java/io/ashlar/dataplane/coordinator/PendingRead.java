@@ -42,6 +42,7 @@ final class PendingRead {
     private long waitsFor;
     private boolean placed;
     private boolean ownOnly;
+    private boolean background;
 
     private PendingRead(
             BlockRange range, @Nullable Reply<Payload> blocks, @Nullable Reply<BlockRuns> kinds) {
@@ -52,6 +53,17 @@ final class PendingRead {
 
     static PendingRead ofBlocks(BlockRange range, Reply<Payload> reply) {
         return new PendingRead(range, reply, null);
+    }
+
+    /** Creates a read for the copy of the origin. */
+    static PendingRead inBackground(BlockRange range, Reply<Payload> reply) {
+        PendingRead read = ofBlocks(range, reply);
+        read.background = true;
+        return read;
+    }
+
+    boolean background() {
+        return background;
     }
 
     static PendingRead ofKinds(BlockRange range, Reply<BlockRuns> reply) {
@@ -219,7 +231,11 @@ final class PendingRead {
     void splitOrFail(Consumer<PendingRead> submit, String message) {
         if (blocksReply != null && range.count() > 1) {
             ScatterGather.inHalves(
-                    range, (half, reply) -> submit.accept(ofBlocks(half, reply)), blocksReply);
+                    range,
+                    (half, reply) ->
+                            submit.accept(
+                                    background ? inBackground(half, reply) : ofBlocks(half, reply)),
+                    blocksReply);
         } else if (blocksReply != null) {
             blocksReply.failed(ErrorCode.CORRUPT, message);
         } else if (kindsReply != null) {

@@ -1,10 +1,12 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.volume.Reply;
 
 /** Answers block status queries. */
-interface RunSource {
+@Internal
+public interface RunSource {
 
     /** Returns the status of at least the first of {@code count} blocks. */
     void runs(long first, int count, Reply<BlockRuns> reply);

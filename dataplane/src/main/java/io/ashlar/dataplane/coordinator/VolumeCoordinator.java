@@ -212,6 +212,12 @@ public final class VolumeCoordinator {
                 reply);
     }
 
+    /** Reads blocks of one page for the copy of the origin. */
+    void readInBackground(long first, int count, Reply<Payload> reply) {
+        Layout.Piece piece = layout.firstPiece(first, count);
+        extent(piece).readInBackground(piece.range(), reply);
+    }
+
     /** Writes whole blocks of the volume. */
     public void write(long first, Payload payload, boolean fua, Reply<Done> reply) {
         changed = true;
@@ -277,7 +283,9 @@ public final class VolumeCoordinator {
                 (kind, own) -> own == PageImage.ABSENT ? kind : PageImage.HOLE);
     }
 
-    /** Returns the inherited blocks of a range of at most one page, relative to its first block. */
+    /**
+     * Returns the inherited blocks of a range of at most two pages, relative to its first block.
+     */
     BitSet inherited(long first, int count) {
         BitSet found = new BitSet(count);
         for (Layout.Piece piece : layout.split(first, count, count)) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import java.util.ArrayList;
@@ -10,7 +11,8 @@ import java.util.List;
  * Finds the blocks of a write that are stored as zero records instead of data. The scan of a block
  * stops at its first non-zero byte, so it costs ordinary data a few nanoseconds per block.
  */
-final class ZeroBlocks {
+@Internal
+public final class ZeroBlocks {
 
     /**
      * The shortest run that is taken out of a write with other data, 64 KiB. Each run adds up to
@@ -28,7 +30,7 @@ final class ZeroBlocks {
      *
      * @param data whole blocks of plaintext
      */
-    static List<BlockRange> in(byte[] data) {
+    public static List<BlockRange> in(byte[] data) {
         int blocks = data.length >>> Blocks.SHIFT;
         int shortest = Math.min(MIN_RUN, blocks);
         List<BlockRange> runs = List.of();

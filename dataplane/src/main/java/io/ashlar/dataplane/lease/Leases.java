@@ -10,6 +10,7 @@ import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.SourceUser;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -145,6 +146,16 @@ public final class Leases {
                 .flatMap(VolumeHost::epoch)
                 .filter(epoch -> epoch.serving() && epoch.snapshots().contains(snapshot.id()))
                 .isPresent();
+    }
+
+    /**
+     * See {@link ServedEpoch#sourceUser}. It is empty unless this server coordinates the volume.
+     */
+    @Internal
+    public Optional<SourceUser> sourceUser(VolumeId volume) {
+        return Optional.ofNullable(hosts.get(volume))
+                .flatMap(VolumeHost::epoch)
+                .flatMap(ServedEpoch::sourceUser);
     }
 
     /** Returns a volume's publications, if this server coordinates it. */

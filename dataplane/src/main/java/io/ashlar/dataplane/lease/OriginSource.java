@@ -3,7 +3,7 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.dataplane.coordinator.BlockSource;
 
 /**
- * The origin snapshot from which a clone reads the blocks that it has never changed. The snapshot
+ * The snapshot or external source from which a clone reads the blocks that it has never changed. It
  * stays open until the clone's current epoch ends. Runs on the clone's loop.
  */
 public interface OriginSource extends BlockSource, AutoCloseable {

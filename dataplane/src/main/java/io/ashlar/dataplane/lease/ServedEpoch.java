@@ -1,6 +1,8 @@
 package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -8,6 +10,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.ByteAccess;
 import io.ashlar.dataplane.coordinator.CoordinatorPort;
 import io.ashlar.dataplane.coordinator.DeletedVolumeTrim;
+import io.ashlar.dataplane.coordinator.FlattenPermit;
 import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.OriginCopy;
@@ -18,20 +21,24 @@ import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.source.SourceConnection;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.SourceUser;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.ReplicationRow;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,6 +92,7 @@ public final class ServedEpoch {
     private final ClaimTable claims;
     private final CopyClaim copies;
     private final Optional<CloneParent> cloneParent;
+    private final Optional<ExternalOrigin> external;
     private final Optional<RateLimit> limit;
     private final IsolationTimer isolation = new IsolationTimer();
     private final IsolationTimer ownLinkFault = new IsolationTimer();
@@ -141,7 +149,16 @@ public final class ServedEpoch {
         snapshots.update(view);
         locality = new ClientLocality(local.server());
         copies = new CopyClaim(local.copies(), now);
-        cloneParent = row.origin().map(context.port()::open).map(CloneParent::new);
+        external =
+                row.origin()
+                        .filter(Origin::isExternal)
+                        .map(_ ->
+                                new ExternalOrigin(
+                                        cipher, row.sizeBytes(), context::now, this::storeFetched));
+        cloneParent =
+                external.map(OriginSource.class::cast)
+                        .or(() -> row.origin().map(context.port()::open))
+                        .map(CloneParent::new);
         cloneParent.ifPresent(parent -> parent.replanned(view));
         coordinator =
                 new VolumeCoordinator(
@@ -407,6 +424,7 @@ public final class ServedEpoch {
             ownLinkFault.reset(); // the timer is not polled while all is healthy
         }
         if (serving()) {
+            external.ifPresent(ExternalOrigin::tick);
             cloneParent.ifPresent(from -> from.tick(this::beginFlatten));
             logIfWritesWait();
             trim.ifPresent(DeletedVolumeTrim::tick);
@@ -456,13 +474,36 @@ public final class ServedEpoch {
         }
     }
 
+    /** Returns the receiver of a runner's connection, if the volume has an external source. */
+    @Internal
+    public Optional<SourceUser> sourceUser() {
+        return external.map(origin ->
+                new SourceUser() {
+                    @Override
+                    public EventLoop loop() {
+                        return context.port().loop();
+                    }
+
+                    @Override
+                    public void connected(SourceConnection connection) {
+                        origin.connected(connection);
+                    }
+                });
+    }
+
+    private void storeFetched(long first, Payload blocks) {
+        guarded(() -> bytes.storeFetched(first, blocks));
+    }
+
     private OriginCopy beginFlatten() {
         coordinator.flattenBegins();
         return new OriginCopy(
                 bytes,
                 row.sizeBytes(),
                 copies.budget(),
-                context.local().copies().flattens().permit(volume()),
+                external.isPresent()
+                        ? FlattenPermit.RESERVED
+                        : context.local().copies().flattens().permit(volume()),
                 context::now,
                 this::originCopied);
     }
@@ -480,7 +521,11 @@ public final class ServedEpoch {
                     if (answer instanceof Answer.Done) {
                         watcher.happened(
                                 this,
-                                "stands alone: all data of its origin snapshot has been copied");
+                                "stands alone: all data of its %s has been copied"
+                                        .formatted(
+                                                external.isPresent()
+                                                        ? "external source"
+                                                        : "origin snapshot"));
                         standAlone();
                     }
                 });

@@ -13,10 +13,12 @@ import io.ashlar.dataplane.nbd.protocol.HandshakeEffect;
 import io.ashlar.dataplane.nbd.protocol.HandshakeInput;
 import io.ashlar.dataplane.nbd.protocol.HandshakeReader;
 import io.ashlar.dataplane.nbd.protocol.Session;
+import io.ashlar.dataplane.nbd.protocol.SourceOffer;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.SourceUser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -172,7 +175,9 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             case HandshakeEffect.FindExport(String name) -> {
                 clientWaits();
                 Reply<ExportInfo> found = answer(HandshakeInput.Found::new);
-                if (handshake.endsLossReports()) {
+                if (handshake.sourceOffer().isPresent()) {
+                    findSourceUser(handshake.sourceOffer().get(), found);
+                } else if (handshake.endsLossReports()) {
                     service.directory().endLossReports(name, found);
                 } else {
                     find(name, found);
@@ -267,6 +272,35 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                 new TransmissionHandler(channel, client, rules, session, volume, received, service);
         channel.pipeline().replace(this, "transmission", next);
         next.start(inputClosed);
+    }
+
+    private void findSourceUser(SourceOffer offer, Reply<?> refusal) {
+        Consumer<SourceUser> move =
+                user -> {
+                    timer.cancel();
+                    if (!finished) {
+                        LoopChange.move(channel, user.loop(), () -> handOver(user), () -> {});
+                    }
+                };
+        service.directory()
+                .findSourceUser(
+                        offer.volume(),
+                        offer.token(),
+                        Reply.then(
+                                user -> channel.eventLoop().execute(() -> move.accept(user)),
+                                refusal));
+    }
+
+    private void handOver(SourceUser user) {
+        if (!finished) {
+            apply(new HandshakeInput.Found(new ExportInfo("", 0)));
+            finished = true;
+            received.release();
+            SourceHandler next = new SourceHandler(channel);
+            channel.pipeline().replace(this, "source", next);
+            next.start();
+            user.connected(next);
+        }
     }
 
     private void startTls() {

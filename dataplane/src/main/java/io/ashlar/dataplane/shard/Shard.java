@@ -26,6 +26,7 @@ import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.SourceUser;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Publications;
@@ -197,6 +198,12 @@ public final class Shard implements AutoCloseable {
     @Internal
     public boolean keepsName(SnapshotRow snapshot) {
         return leases.keepsName(snapshot);
+    }
+
+    /** See {@link Leases#sourceUser}. */
+    @Internal
+    public Optional<SourceUser> sourceUser(VolumeId volume) {
+        return leases.sourceUser(volume);
     }
 
     /** Returns a volume's publications, if this shard coordinates it. */

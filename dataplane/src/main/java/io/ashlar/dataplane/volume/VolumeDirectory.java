@@ -1,7 +1,10 @@
 package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.api.Internal;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
 import java.util.List;
+import java.util.UUID;
 
 /** The volumes that a front end can export. Thread-safe; replies arrive on any thread. */
 public interface VolumeDirectory {
@@ -27,5 +30,14 @@ public interface VolumeDirectory {
     @Internal
     default void endLossReports(String name, Reply<ExportInfo> reply) {
         find(name, reply);
+    }
+
+    /**
+     * Finds this server's coordinator of a volume, for the runner that has opened its source. Fails
+     * with {@code DENIED} unless the token is that of the runner's current claim.
+     */
+    @Internal
+    default void findSourceUser(VolumeId volume, UUID token, Reply<SourceUser> reply) {
+        reply.failed(ErrorCode.NOT_FOUND, "no export has an external source");
     }
 }

@@ -9,6 +9,7 @@ import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.net.wire.Identity;
+import io.ashlar.dataplane.source.SourceConnection;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredGeneration;
@@ -154,6 +155,11 @@ interface BugInjector {
     /** Whether a coordinator copies its clone's inherited blocks, now that this is due. */
     default boolean copiesOrigin(CoordinatorEpoch by) {
         return true;
+    }
+
+    /** A runner connects to the coordinator of a volume with an external source. */
+    default SourceConnection source(ModelRunner runner) {
+        return runner;
     }
 
     /** A process releases a lease. */

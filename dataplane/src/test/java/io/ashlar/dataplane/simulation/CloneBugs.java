@@ -1,15 +1,22 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.source.SourceConnection;
+import io.ashlar.dataplane.source.SourceReply;
+import io.ashlar.dataplane.source.SourceRequest;
+import io.ashlar.dataplane.volume.Reply;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
-/** Planted bugs in clones. */
+/** Planted bugs in clones and external sources. */
 final class CloneBugs {
 
     private CloneBugs() {}
@@ -57,6 +64,69 @@ final class CloneBugs {
                 ModelOrigin.copied(by, _ -> by.coordinator().standsAlone());
             }
             return false;
+        }
+    }
+
+    /** Passes each reply of a runner through a step that may change it. */
+    private record Intercepted(
+            ModelRunner runner, BiFunction<SourceRequest, SourceReply, SourceReply> step)
+            implements SourceConnection {
+        @Override
+        public void send(SourceRequest request, Consumer<SourceReply> reply) {
+            runner.send(request, answer -> reply.accept(step.apply(request, answer)));
+        }
+
+        @Override
+        public boolean isOpen() {
+            return runner.isOpen();
+        }
+
+        @Override
+        public void close() {
+            runner.close();
+        }
+    }
+
+    /** A read that the source has failed returns zeros. */
+    static final class ZerosForFailure implements BugInjector {
+        @Override
+        public SourceConnection source(ModelRunner runner) {
+            return new Intercepted(
+                    runner,
+                    (request, answer) ->
+                            answer instanceof SourceReply.Failed
+                                            && request.kind() != SourceRequest.Kind.STATUS
+                                    ? new SourceReply.Data(
+                                            request.first(), Payload.zeros(request.count()))
+                                    : answer);
+        }
+    }
+
+    /** The copy writes its blocks without checking again whether a client has changed them. */
+    static final class CopyOverwrites implements BugInjector {
+        @Override
+        public SourceConnection source(ModelRunner runner) {
+            return new Intercepted(
+                    runner,
+                    (request, answer) -> {
+                        if (request.kind() == SourceRequest.Kind.COPY
+                                && answer instanceof SourceReply.Data
+                                && runner.epoch().serves()) {
+                            Payload blocks =
+                                    Payload.of(
+                                            Content.data(
+                                                    Content.INHERITED,
+                                                    request.count() * Content.UNITS_PER_BLOCK));
+                            runner.epoch()
+                                    .coordinator()
+                                    .write(
+                                            request.first(),
+                                            blocks,
+                                            false,
+                                            Reply.of(_ -> {}, (_, _) -> {}));
+                        }
+                        return answer;
+                    });
         }
     }
 }

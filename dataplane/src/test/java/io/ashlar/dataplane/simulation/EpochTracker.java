@@ -42,6 +42,7 @@ final class EpochTracker implements LeaseWatcher {
                 new CoordinatorEpoch(process, world.volume(epoch.volume()), epoch);
         latest.put(epoch.volume(), coordinatorEpoch);
         running.add(coordinatorEpoch);
+        epoch.sourceUser().ifPresent(user -> ModelRunner.connectLater(coordinatorEpoch, user));
         tickLater(coordinatorEpoch, epoch);
     }
 

@@ -97,7 +97,10 @@ final class ModelOrigin implements OriginSource {
         if (world.standsAlone(world.volume(row.id()))) {
             return view;
         }
-        Origin origin = new Origin(row.id(), new SnapshotId(1), 1);
+        Origin origin =
+                ModelRunner.happenIn(world.seed())
+                        ? Origin.external(row.id())
+                        : new Origin(row.id(), new SnapshotId(1), 1);
         return new VolumeView(
                 row.withOrigin(Optional.of(origin)),
                 view.extents(),

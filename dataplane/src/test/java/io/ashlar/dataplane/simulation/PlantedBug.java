@@ -101,6 +101,11 @@ enum PlantedBug {
     CHANGES_OF_CLONE_FORGOTTEN("H28: a clone's own blocks are not listed", CloneBugs.NoList::new),
     ORIGIN_LEFT_EARLY(
             "H29: a clone leaves its origin before the copy ends", CloneBugs.LeftEarly::new),
+    SOURCE_FAILURE_READS_ZEROS(
+            "a read that an external source fails returns zeros", CloneBugs.ZerosForFailure::new),
+    COPY_OVERWRITES_CLIENT(
+            "the copy of an external source overwrites a client's change",
+            CloneBugs.CopyOverwrites::new),
     GENERATION_IGNORED(
             "H34: an image from before a start is trusted", RollbackBugs.NoGeneration::new),
     FLUSHED_POSITION_IGNORED(

@@ -111,6 +111,14 @@ public final class Handshake {
                 && code == OptionCode.CLIENTS_ENDED;
     }
 
+    /** Returns the offer for which the pending {@link FindExport} must find a coordinator. */
+    @Internal
+    public Optional<SourceOffer> sourceOffer() {
+        return pending instanceof PendingQuery.Source(SourceOffer offer)
+                ? Optional.of(offer)
+                : Optional.empty();
+    }
+
     /** Applies an input, and returns the effects to perform in order. */
     public List<HandshakeEffect> apply(HandshakeInput input) {
         return switch (input) {
@@ -155,6 +163,7 @@ public final class Handshake {
             case OptionCode.EXTENDED_HEADERS -> extendedHeaders(data);
             case OptionCode.NEW_CLIENT -> newClient(data);
             case OptionCode.CLIENTS_ENDED -> whole ? clientsEnded(data) : tooBig(code);
+            case OptionCode.SERVE_SOURCE -> serveSource(data);
             case OptionCode.LIST_META_CONTEXT -> whole ? metaContext(code, data) : tooBig(code);
             case OptionCode.SET_META_CONTEXT -> {
                 contexts = List.of(); // even if this option fails
@@ -285,6 +294,17 @@ public final class Handshake {
         return List.of(new FindExport(name));
     }
 
+    /** The offer's token authorizes it, so the access rules do not apply. */
+    private List<HandshakeEffect> serveSource(byte[] data) {
+        Optional<SourceOffer> offer = SourceOffer.parse(data);
+        if (offer.isEmpty()) {
+            return refuse(
+                    OptionCode.SERVE_SOURCE, OptionReply.ERR_INVALID, "malformed SERVE_SOURCE");
+        }
+        pending = new PendingQuery.Source(offer.get());
+        return List.of(new FindExport(offer.get().volume().toString()));
+    }
+
     private List<HandshakeEffect> metaContext(int code, byte[] data) {
         if (dialect == Dialect.SIMPLE) {
             return refuse(code, OptionReply.ERR_INVALID, "negotiate STRUCTURED_REPLY first");
@@ -322,6 +342,7 @@ public final class Handshake {
                                     : send(code, export, request));
             case PendingQuery.Contexts(int code, ContextRequest request) ->
                     contexts(code, request, export);
+            case PendingQuery.Source _ -> List.of(ack(OptionCode.SERVE_SOURCE));
             case PendingQuery other ->
                     throw new IllegalStateException(other + " got the wrong kind of answer");
         };
@@ -366,6 +387,8 @@ public final class Handshake {
             case PendingQuery.Exports() ->
                     refuse(OptionCode.LIST, OptionReply.errorFor(code), message);
             case PendingQuery.ExportName(_) -> List.of(new Close(message));
+            case PendingQuery.Source _ ->
+                    refuse(OptionCode.SERVE_SOURCE, OptionReply.errorFor(code), message);
             case PendingQuery.Export(int option, ExportRequest request) ->
                     refuse(option, OptionReply.errorFor(code, request.name()), message);
             case PendingQuery.Contexts(int option, ContextRequest request) ->
@@ -378,6 +401,7 @@ public final class Handshake {
         return switch (answered()) {
             case PendingQuery.None() -> List.of(close);
             case PendingQuery.ExportName(_) -> List.of(close);
+            case PendingQuery.Source _ -> List.of(shutdown(OptionCode.SERVE_SOURCE), close);
             case PendingQuery.Exports() -> List.of(shutdown(OptionCode.LIST), close);
             case PendingQuery.Export(int option, _) -> List.of(shutdown(option), close);
             case PendingQuery.Contexts(int option, _) -> List.of(shutdown(option), close);

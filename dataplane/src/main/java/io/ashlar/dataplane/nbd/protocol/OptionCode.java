@@ -32,5 +32,11 @@ public final class OptionCode {
      */
     static final int CLUSTER_STARTTLS = 0x41534803;
 
+    /**
+     * Ashlar's own option: the client is the runner of a volume's external source, and answers the
+     * server's requests from now on (external-sources.md).
+     */
+    static final int SERVE_SOURCE = 0x41534804;
+
     private OptionCode() {}
 }

@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.shard.EarlierSnapshots;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
@@ -11,6 +12,7 @@ import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.SourceUser;
 import io.ashlar.dataplane.volume.VolumeDirectory;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
@@ -21,11 +23,13 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceStatus;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -192,6 +196,40 @@ public final class VolumeCatalog implements VolumeDirectory {
                 Reply.then(
                         volume -> new LossDismissal(client, publication(name)).run(volume, reply),
                         reply));
+    }
+
+    @Override
+    public void findSourceUser(VolumeId volume, UUID token, Reply<SourceUser> reply) {
+        Thread.startVirtualThread(() -> {
+            try {
+                checkClaim(volume, token);
+            } catch (StorageException e) {
+                reply.failed(e.code(), String.valueOf(e.getMessage()));
+                return;
+            }
+            Shard shard = placements.of(volume);
+            shard.execute(() ->
+                    shard.sourceUser(volume)
+                            .ifPresentOrElse(
+                                    reply::done,
+                                    () ->
+                                            reply.failed(
+                                                    ErrorCode.UNAVAILABLE,
+                                                    "this server does not coordinate the volume")));
+        });
+    }
+
+    private void checkClaim(VolumeId volume, UUID token) {
+        Answer answer = client.ask(new Query.ListSources(Optional.of(volume)));
+        if (!(answer instanceof Answer.Sources(List<SourceStatus> sources))) {
+            throw VolumeLookup.failure(answer);
+        }
+        if (sources.stream()
+                .flatMap(source -> source.row().claim().stream())
+                .noneMatch(claim -> claim.token().equals(token))) {
+            throw new StorageException(
+                    ErrorCode.DENIED, "this runner has not claimed the volume's source");
+        }
     }
 
     private static String volume(String name) {
