@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.source.SourceImage;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -322,6 +323,23 @@ public final class Backups implements AutoCloseable {
     @Internal
     public Original settings(Backup backup) {
         return current(backup).settings();
+    }
+
+    /**
+     * Opens a backup for reads at any offset, while this store is open.
+     *
+     * @param skipUnreadable whether damaged blocks read as zeros, with a warning
+     */
+    @Internal
+    public SourceImage image(Backup backup, FrameCache cache, boolean skipUnreadable) {
+        return new BackupImage(
+                store(backup.volume()), current(backup).backup(), cache, skipUnreadable);
+    }
+
+    /** Returns what tells a backup from another with the same name. */
+    @Internal
+    public static String version(Backup backup) {
+        return backup.cluster() + "/" + backup.volumeId() + "/" + backup.snapshotId();
     }
 
     private Root current(Backup backup) {

@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,6 +20,9 @@ final class Leaf {
 
     /** The number of blocks in a part, which makes 128 MiB. */
     static final int BLOCKS = 32768;
+
+    /** The most blocks of a chunk. */
+    static final int CHUNK_BLOCKS = 64;
 
     static final long BYTES = (long) BLOCKS * Blocks.SIZE;
 
@@ -88,6 +92,13 @@ final class Leaf {
 
     Map<Integer, Piece> pieces() {
         return pieces;
+    }
+
+    /** The pieces that have a block at or after {@code first}. It does not change the leaf. */
+    Map<Integer, Piece> piecesFrom(int first) {
+        Map.Entry<Integer, Piece> before = pieces.lowerEntry(first);
+        boolean overlaps = before != null && before.getKey() + before.getValue().count > first;
+        return pieces.tailMap(overlaps ? Objects.requireNonNull(before).getKey() : first);
     }
 
     boolean isEmpty() {
