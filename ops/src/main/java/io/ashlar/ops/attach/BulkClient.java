@@ -78,8 +78,13 @@ public final class BulkClient implements AutoCloseable {
     /** Replaces a broken connection. The first thread to arrive does this for all threads. */
     private synchronized void reconnect() {
         if (failure.isEmpty() && connection.broken()) {
-            servers.remove(connection.server());
-            servers.addLast(connection.server());
+            servers.stream()
+                    .filter(connection::isTo)
+                    .findFirst()
+                    .ifPresent(failed -> {
+                        servers.remove(failed);
+                        servers.addLast(failed);
+                    });
             try {
                 connection = connect();
             } catch (StorageException e) {

@@ -4,10 +4,12 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.attach.BulkClient.Run;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,8 +53,26 @@ final class BulkConnection implements AutoCloseable {
     private static final int EXTENDED_STATUS = 6;
     private static final int ERROR_BIT = 0x8000;
 
-    private final HostPort server;
-    private final SocketWire socket;
+    private static final int ENOSPC = 28;
+    private static final int ESHUTDOWN = 108;
+
+    /** The forms of replies that a handshake can negotiate. */
+    enum Replies {
+        SIMPLE,
+        STRUCTURED,
+        EXTENDED
+    }
+
+    /**
+     * The other end, by its name in messages. {@code reset} ends the connection without blocking.
+     */
+    record Peer(String name, Transport wire, Runnable reset) {}
+
+    /** The result of a handshake, with the ids of the selected metadata contexts. */
+    record Negotiated(NbdHandshake.Export export, List<Integer> contexts, Replies replies) {}
+
+    private final Peer peer;
+    private final boolean simple;
     private final Transport wire;
     private final NbdHandshake.Export export;
     private final List<Integer> contexts;
@@ -73,30 +93,38 @@ final class BulkConnection implements AutoCloseable {
         private final CompletableFuture<Request> answer = new CompletableFuture<>();
         private Optional<StorageException> error = Optional.empty();
 
+        /** The bytes of {@link #data} that the server has sent, or declared to be a hole. */
+        private final BitSet covered = new BitSet();
+
         Request(long offset, byte[] data) {
             this.offset = offset;
             this.data = data;
         }
 
+        /** Bytes that a reply has left out must not pass for zeros. */
         void end() {
+            if (error.isEmpty() && covered.nextClearBit(0) < data.length) {
+                error = Optional.of(failed("the server's reply lacks a part of the data"));
+            }
             error.ifPresentOrElse(answer::completeExceptionally, () -> answer.complete(this));
         }
     }
 
-    private BulkConnection(
-            HostPort server,
-            NbdConnector.Connection<SocketWire> connection,
-            NbdHandshake.Export export,
-            List<Integer> contexts,
-            boolean extended,
-            Duration timeout) {
-        this.extended = extended;
+    private BulkConnection(Peer peer, Negotiated negotiated, Duration timeout) {
+        this.peer = peer;
+        this.wire = peer.wire;
+        this.export = negotiated.export;
+        this.contexts = negotiated.contexts;
+        this.simple = negotiated.replies == Replies.SIMPLE;
+        this.extended = negotiated.replies == Replies.EXTENDED;
         this.timeout = timeout;
-        this.server = server;
-        this.socket = connection.socket();
-        this.wire = connection.wire();
-        this.export = export;
-        this.contexts = contexts;
+    }
+
+    /** Takes over a connection after its handshake. */
+    static BulkConnection start(Peer peer, Negotiated negotiated, Duration timeout) {
+        BulkConnection connection = new BulkConnection(peer, negotiated, timeout);
+        Thread.ofVirtual().name("replies of " + peer.name).start(connection::receive);
+        return connection;
     }
 
     static BulkConnection attach(HostPort server, BulkExport export, List<String> contexts) {
@@ -110,25 +138,30 @@ final class BulkConnection implements AutoCloseable {
             }
             List<Integer> ids =
                     contexts.isEmpty() ? List.of() : handshake.select(export.name(), contexts);
-            BulkConnection client =
-                    new BulkConnection(
-                            server,
-                            connection,
+            Negotiated negotiated =
+                    new Negotiated(
                             handshake.go(export.name()),
                             ids,
-                            extended,
-                            export.patience());
+                            extended ? Replies.EXTENDED : Replies.STRUCTURED);
             connection.socket().setTimeout(Duration.ZERO);
-            Thread.ofVirtual().name("replies of " + server).start(client::receive);
-            return client;
+            return start(
+                    new Peer(server.toString(), connection.wire(), connection.socket()::reset),
+                    negotiated,
+                    export.patience());
         } catch (StorageException e) {
             connection.close();
             throw e;
         }
     }
 
-    HostPort server() {
-        return server;
+    /** Whether the connection leads to this server. */
+    boolean isTo(HostPort server) {
+        return peer.name.equals(server.toString());
+    }
+
+    /** Whether {@link #status} can be used. */
+    boolean hasContexts() {
+        return !contexts.isEmpty();
     }
 
     /** Whether the connection has failed or was closed. */
@@ -215,7 +248,7 @@ final class BulkConnection implements AutoCloseable {
             return request.answer.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof StorageException why
-                    ? new StorageException(why.code(), server + ": " + why.getMessage(), why)
+                    ? new StorageException(why.code(), peer.name + ": " + why.getMessage(), why)
                     : e;
         }
     }
@@ -238,8 +271,10 @@ final class BulkConnection implements AutoCloseable {
         if (left > 0) {
             watch(request, left); // other replies arrive, so the server is only slow
         } else {
-            socket.reset();
-            abort(failed("no answer within " + timeout.toSeconds() + " s"));
+            StorageException silence = failed("no answer within " + timeout.toSeconds() + " s");
+            inFlight.values().forEach(waiting -> waiting.answer.completeExceptionally(silence));
+            peer.reset.run();
+            abort(silence);
         }
     }
 
@@ -251,6 +286,8 @@ final class BulkConnection implements AutoCloseable {
             }
         } catch (StorageException e) {
             abort(e);
+        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+            abort(failed("the server sent a malformed reply"));
         }
     }
 
@@ -269,6 +306,9 @@ final class BulkConnection implements AutoCloseable {
             Request request = request(cookie);
             if (error != 0) {
                 request.error = Optional.of(refused(error, ""));
+            } else if (simple) {
+                wire.receiveAll(ByteBuffer.wrap(request.data));
+                request.covered.set(0, request.data.length);
             }
             inFlight.remove(cookie);
             request.end();
@@ -319,6 +359,7 @@ final class BulkConnection implements AutoCloseable {
         if (at < 0 || length < 0 || at + length > request.data.length) {
             throw failed("the server sent data outside the requested range");
         }
+        request.covered.set((int) at, (int) at + length);
         return (int) at;
     }
 
@@ -347,7 +388,12 @@ final class BulkConnection implements AutoCloseable {
     }
 
     private static StorageException refused(int error, String text) {
-        ErrorCode code = error == 28 ? ErrorCode.NO_SPACE : ErrorCode.IO; // ENOSPC
+        ErrorCode code =
+                switch (error) {
+                    case ENOSPC -> ErrorCode.NO_SPACE;
+                    case ESHUTDOWN -> ErrorCode.UNAVAILABLE;
+                    default -> ErrorCode.IO;
+                };
         return new StorageException(code, text.isEmpty() ? "error " + error : text);
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.ops.attach;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nbd.protocol.SourceOffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -93,6 +94,7 @@ final class NbdHandshake {
     private static final int NEW_CLIENT = 0x41534801;
     private static final int CLIENTS_ENDED = 0x41534802;
     private static final int CLUSTER_STARTTLS = 0x41534803;
+    private static final int SERVE_SOURCE = 0x41534804;
 
     private static final int ACK = 1;
     private static final int INFO = 3;
@@ -153,14 +155,36 @@ final class NbdHandshake {
         if (reply(CLUSTER_STARTTLS).kind == ACK) {
             return true;
         }
-        sendOption(STARTTLS, new byte[0]);
-        if (reply(STARTTLS).kind != ACK) {
+        if (!offersTls()) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "the server does not offer TLS to NBD clients; see --nbd-tls of 'ashlar"
                             + " server'");
         }
         return false;
+    }
+
+    /** Like {@link #startTls}, with a server that is no part of the cluster. */
+    void startStandardTls() {
+        if (!offersTls()) {
+            throw protocolError("the server does not offer TLS");
+        }
+    }
+
+    private boolean offersTls() {
+        sendOption(STARTTLS, new byte[0]);
+        return reply(STARTTLS).kind == ACK;
+    }
+
+    /**
+     * Ends the handshake as the runner of a volume's source. The server then sends the requests.
+     */
+    void serveSource(SourceOffer offer) {
+        sendOption(SERVE_SOURCE, offer.encode());
+        Reply reply = reply(SERVE_SOURCE);
+        if (reply.kind != ACK) {
+            throw refused(offer.volume().toString(), reply.kind, reply.payload);
+        }
     }
 
     /**
@@ -190,14 +214,26 @@ final class NbdHandshake {
     }
 
     void structuredReplies() {
+        if (!offersStructuredReplies()) {
+            throw protocolError("the server does not support structured replies");
+        }
+    }
+
+    /** Asks for structured replies, and returns whether the server agrees. */
+    boolean offersStructuredReplies() {
         sendOption(STRUCTURED_REPLY, new byte[0]);
         Reply reply = reply(STRUCTURED_REPLY);
         if (reply.kind == ERR_TLS_REQD) {
             throw new StorageException(ErrorCode.INVALID, TLS_REQUIRED);
         }
-        if (reply.kind != ACK) {
-            throw protocolError("the server does not support structured replies");
-        }
+        return reply.kind == ACK;
+    }
+
+    /** Selects one metadata context, and returns its id unless the server lacks it. */
+    List<Integer> selectIfOffered(String export, String context) {
+        Map<String, Integer> ids = new HashMap<>();
+        var _ = requestContexts(export, List.of(context), ids);
+        return Optional.ofNullable(ids.get(context)).stream().toList();
     }
 
     /**
@@ -208,18 +244,8 @@ final class NbdHandshake {
      *     offer
      */
     List<Integer> select(String export, List<String> contexts) {
-        ByteArrayOutputStream data = new ByteArrayOutputStream();
-        text(data, export);
-        number(data, contexts.size());
-        contexts.forEach(context -> text(data, context));
-        sendOption(SET_META_CONTEXT, data.toByteArray());
         Map<String, Integer> ids = new HashMap<>();
-        Reply reply = reply(SET_META_CONTEXT);
-        while (reply.kind == META_CONTEXT) {
-            int id = reply.payload.getInt();
-            ids.put(StandardCharsets.UTF_8.decode(reply.payload).toString(), id);
-            reply = reply(SET_META_CONTEXT);
-        }
+        Reply reply = requestContexts(export, contexts, ids);
         if (reply.kind != ACK) {
             throw refused(export, reply.kind, reply.payload);
         }
@@ -231,6 +257,22 @@ final class NbdHandshake {
             }
         }
         return contexts.stream().map(ids::get).toList();
+    }
+
+    /** Adds the ids of the contexts that the server offers, and returns its last reply. */
+    private Reply requestContexts(String export, List<String> contexts, Map<String, Integer> ids) {
+        ByteArrayOutputStream data = new ByteArrayOutputStream();
+        text(data, export);
+        number(data, contexts.size());
+        contexts.forEach(context -> text(data, context));
+        sendOption(SET_META_CONTEXT, data.toByteArray());
+        Reply reply = reply(SET_META_CONTEXT);
+        while (reply.kind == META_CONTEXT && reply.payload.remaining() >= Integer.BYTES) {
+            int id = reply.payload.getInt();
+            ids.put(StandardCharsets.UTF_8.decode(reply.payload).toString(), id);
+            reply = reply(SET_META_CONTEXT);
+        }
+        return reply;
     }
 
     private static void number(ByteArrayOutputStream out, int value) {

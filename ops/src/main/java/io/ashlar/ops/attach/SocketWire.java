@@ -77,7 +77,7 @@ final class SocketWire implements Transport {
         }
     }
 
-    private static StorageException broken(IOException e) {
+    static StorageException broken(IOException e) {
         String why = e.getMessage();
         return new StorageException(
                 ErrorCode.UNAVAILABLE, why == null ? "the server closed the connection" : why, e);
