@@ -1392,10 +1392,12 @@ public sealed interface Command {
             UUID id,
             RewriteSource source,
             List<Long> dataBytes,
+            List<Long> storedBytes,
             SourceProgress progress)
             implements Command {
-        /** Copies the list. */
+        /** Copies the lists. */
         public CreateFromSource {
+            storedBytes = List.copyOf(storedBytes);
             dataBytes = List.copyOf(dataBytes);
         }
     }

@@ -9,8 +9,8 @@ import java.util.List;
  * @param connected whether it has opened the source, and is connected to the coordinator
  * @param failure why the source cannot be read; empty if nothing has failed
  * @param extent the index of the extent that the background copy has reached
- * @param extentBytes the data that the background copy has fetched in that extent
- * @param position the offset up to which it has fetched
+ * @param fetchedBytes the data that has been fetched in each extent, for clients or for the copy
+ * @param position the offset up to which the background copy has fetched
  * @param samples the blocks of an NBD export that show whether it has changed
  */
 @Internal
@@ -18,7 +18,7 @@ public record SourceProgress(
         boolean connected,
         String failure,
         int extent,
-        long extentBytes,
+        List<Long> fetchedBytes,
         long position,
         List<Sample> samples) {
 
@@ -31,23 +31,25 @@ public record SourceProgress(
     @Internal
     public record Sample(long block, long hash) {}
 
-    /** Copies the list, and shortens the failure to one line. */
+    /** Copies the lists, and shortens the failure to one line. */
     public SourceProgress {
         failure = Utf8.oneLine(failure, MAX_FAILURE_BYTES);
+        fetchedBytes = List.copyOf(fetchedBytes);
         samples = List.copyOf(samples);
     }
 
     /** Returns the state of a source that no runner has opened. */
     public static SourceProgress initial(List<Sample> samples) {
-        return new SourceProgress(false, "", 0, 0, 0, samples);
+        return new SourceProgress(false, "", 0, List.of(), 0, samples);
     }
 
     /** Returns a copy that is not connected, for this reason. */
     public SourceProgress failed(String reason) {
-        return new SourceProgress(false, reason, extent, extentBytes, position, samples);
+        return new SourceProgress(false, reason, extent, fetchedBytes, position, samples);
     }
 
-    SourceProgress disconnected() {
-        return failed(failure);
+    /** Whether no data has been fetched yet. */
+    public boolean isNew() {
+        return position == 0 && fetchedBytes.stream().allMatch(bytes -> bytes == 0);
     }
 }

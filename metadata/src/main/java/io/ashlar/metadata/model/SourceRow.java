@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
  * and after the volume's deletion, until a runner has released the backup's hold.
  *
  * @param id the id of the backup's hold
- * @param dataBytes the source's data in each extent, which is reserved on the devices
+ * @param dataBytes the source's data in each extent
+ * @param storedBytes the space that is reserved for it, which compression may reduce
  * @param version the number of changes of this row
  */
 @Internal
@@ -22,6 +23,7 @@ public record SourceRow(
         UUID id,
         RewriteSource source,
         List<Long> dataBytes,
+        List<Long> storedBytes,
         Optional<Claim> claim,
         SourceProgress progress,
         long version) {
@@ -37,9 +39,10 @@ public record SourceRow(
     @Internal
     public record Claim(long runner, UUID token) {}
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public SourceRow {
         dataBytes = List.copyOf(dataBytes);
+        storedBytes = List.copyOf(storedBytes);
     }
 
     /** Describes the source for the volume's users. It names no store or address. */
@@ -54,22 +57,29 @@ public record SourceRow(
         return dataBytes.stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Returns the data of an extent that the background copy has not passed. */
+    /**
+     * Returns the data of an extent that has yet to be fetched. It includes what clients have
+     * overwritten ahead of the copy.
+     */
     public long remainingBytes(int extent) {
         if (extent < progress.extent() || extent >= dataBytes.size()) {
             return 0;
         }
-        long copied = extent == progress.extent() ? progress.extentBytes() : 0;
+        long copied =
+                extent < progress.fetchedBytes().size() ? progress.fetchedBytes().get(extent) : 0;
         return Math.max(0, dataBytes.get(extent) - copied);
     }
 
     /** Returns the space that each mirror of an extent has reserved. */
     public Reservation reservation(int extent) {
-        boolean ahead = extent >= progress.extent() && extent < dataBytes.size();
-        return new Reservation(ahead ? dataBytes.get(extent) : 0, remainingBytes(extent));
+        if (extent < progress.extent() || extent >= dataBytes.size()) {
+            return new Reservation(0, 0);
+        }
+        double left = (double) remainingBytes(extent) / Math.max(1, dataBytes.get(extent));
+        return new Reservation(storedBytes.get(extent), Math.round(left * storedBytes.get(extent)));
     }
 
-    /** Returns the data that the background copy has passed. */
+    /** Returns the data that has been fetched or is no longer needed. */
     public long copiedBytes() {
         return totalBytes()
                 - IntStream.range(0, dataBytes.size()).mapToLong(this::remainingBytes).sum();
@@ -82,29 +92,37 @@ public record SourceRow(
 
     /** Returns the row for a volume that has got its id. */
     public SourceRow of(VolumeId created) {
-        return new SourceRow(created, id, source, dataBytes, claim, progress, version);
+        return new SourceRow(created, id, source, dataBytes, storedBytes, claim, progress, version);
     }
 
-    /** Returns the row after a runner has claimed it. A failure stays until that runner reports. */
+    /** Returns the row after a runner has claimed it. */
     public SourceRow claimedBy(Claim next) {
         return new SourceRow(
                 volume,
                 id,
                 source,
                 dataBytes,
+                storedBytes,
                 Optional.of(next),
-                progress.disconnected(),
+                progress.failed(""),
                 version + 1);
     }
 
     /** Returns the row after a report of its runner. */
     public SourceRow with(SourceProgress next) {
-        return new SourceRow(volume, id, source, dataBytes, claim, next, version + 1);
+        return new SourceRow(volume, id, source, dataBytes, storedBytes, claim, next, version + 1);
     }
 
     /** Returns the row for another way to the same content, which a runner must open again. */
     public SourceRow with(RewriteSource next) {
         return new SourceRow(
-                volume, id, next, dataBytes, Optional.empty(), progress.failed(""), version + 1);
+                volume,
+                id,
+                next,
+                dataBytes,
+                storedBytes,
+                Optional.empty(),
+                progress.failed(""),
+                version + 1);
     }
 }

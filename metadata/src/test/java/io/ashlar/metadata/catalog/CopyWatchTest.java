@@ -8,17 +8,23 @@ import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.observed;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.periodic.CopyWatch;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SourceProgress;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.StalledCopy;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -27,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +78,37 @@ class CopyWatchTest extends CatalogFixture {
                         use,
                         ServerReport.ABILITIES,
                         Set.of()));
+    }
+
+    @Test
+    void theCopyOfASourceIsStalledOnlyWhileItsRunnerCopiesNothing() {
+        accepted(new Command.RegisterRunner(1, "runner"));
+        UUID id = new UUID(1, 1);
+        RewriteSource export =
+                new RewriteSource(RewriteSource.Kind.IMPORT, "nbd://host", "", GIB, "", "", false);
+        Command creation =
+                new Command.CreateFromSource(
+                        new Command.CreateVolume(id, "vm", GIB, 0, new VolumePolicy(2, 1)),
+                        id,
+                        export,
+                        List.of(GIB),
+                        List.of(GIB),
+                        SourceProgress.initial(List.of()));
+        VolumeId vm =
+                assertInstanceOf(Answer.Volume.class, accepted(creation)).view().volume().id();
+        accepted(acquireLease(vm, 1));
+        SourceRow.Claim claim = new SourceRow.Claim(1, id);
+        accepted(new Command.ClaimSource(vm, 0, claim));
+
+        for (long pass = 1; pass <= 3; pass++) {
+            accepted(
+                    new Command.ReportSource(
+                            vm,
+                            claim,
+                            new SourceProgress(true, "", 0, List.of(), pass, List.of())));
+            assertEquals(List.of(), stalledAt(pass * LIMIT));
+        }
+        assertEquals(1, stalledAt(5 * LIMIT).size());
     }
 
     @Test

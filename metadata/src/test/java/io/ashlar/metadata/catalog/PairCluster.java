@@ -200,6 +200,7 @@ final class PairCluster {
                 id,
                 RewriteAttempt.BACKUP,
                 List.of(PairStorage.WORK),
+                List.of(PairStorage.WORK),
                 SourceProgress.initial(List.of()));
     }
 

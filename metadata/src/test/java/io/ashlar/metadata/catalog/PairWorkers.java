@@ -296,7 +296,7 @@ final class PairWorkers {
                 new Command.ReportSource(
                         row.volume(),
                         claim,
-                        new SourceProgress(true, "", 0, copied, copied, List.of())));
+                        new SourceProgress(true, "", 0, List.of(copied), copied, List.of())));
     }
 
     /** Removes the sources that no volume needs. The others must refuse that. */

@@ -6,16 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.health.Health;
+import io.ashlar.metadata.catalog.plan.CommandPlanner;
+import io.ashlar.metadata.catalog.plan.Decision;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SourceRule;
+import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Reservation;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.SourceStatus;
@@ -24,7 +29,9 @@ import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.table.MemoryTables;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -57,7 +64,8 @@ class SourcesTest {
                 new Command.ReportSource(
                         cluster.db,
                         CLAIM,
-                        new SourceProgress(connected, failure, 0, copied, copied, List.of())));
+                        new SourceProgress(
+                                connected, failure, 0, List.of(copied), copied, List.of())));
     }
 
     private Answer.Rejected refusal(Command command) {
@@ -103,9 +111,48 @@ class SourcesTest {
         report(true, "", WORK / 4);
         assertEquals(List.of(3 * WORK / 4, 3 * WORK / 4), reserved());
 
-        cluster.accepted(new Command.DeleteVolume("db", true, true));
+        cluster.accepted(new Command.DeleteVolume("db", false));
         assertEquals(List.of(), reserved());
         assertEquals(State.ENDED, status().state());
+    }
+
+    @Test
+    void theReservationOfCompressedDataShrinksInProportion() {
+        SourceRow row =
+                new SourceRow(
+                        cluster.db,
+                        new UUID(1, 1),
+                        RewriteAttempt.BACKUP,
+                        List.of(4000L),
+                        List.of(1000L),
+                        Optional.empty(),
+                        new SourceProgress(true, "", 0, List.of(1000L), 0, List.of()),
+                        0);
+
+        assertEquals(new Reservation(1000, 750), row.reservation(0));
+        assertEquals(25, row.percent());
+    }
+
+    @Test
+    void theLeaseOfTheCopyDoesNotPreventADeletionButAClientDoes() {
+        cluster.report();
+        cluster.accepted(new Command.AcquireLease(cluster.db, cluster.process(1), true));
+        Command delete = new Command.DeleteVolume("db", false);
+        for (List<AttachedClient> clients :
+                List.<List<AttachedClient>>of(
+                        List.of(new AttachedClient(cluster.db, Cluster.server(1), "nbd", "host")),
+                        List.of())) {
+            Observed observed = cluster.group().observed();
+            Map<ServerId, ServerReport> reports = new HashMap<>(observed.reports());
+            reports.replaceAll((_, report) -> report.withLoad(report.load().withClients(clients)));
+            assertEquals(
+                    clients.isEmpty(),
+                    CommandPlanner.plan(
+                                    cluster.tables,
+                                    new Observed(reports, Set.of(), observed.levels()).view(),
+                                    delete)
+                            instanceof Decision.Proposed);
+        }
     }
 
     @Test
@@ -172,6 +219,7 @@ class SourcesTest {
                                 new UUID(2, 2), "t-vm", 4096, 0, PairCluster.TWO_MIRRORS),
                         new UUID(2, 2),
                         export,
+                        List.of(4096L),
                         List.of(4096L),
                         SourceProgress.initial(List.of()));
 

@@ -427,12 +427,13 @@ public final class Samples {
                             "/key",
                             true),
                     List.of(4096L, 0L, 8192L),
+                    List.of(2048L, 0L, 8192L),
                     Optional.of(SOURCE_CLAIM),
                     new SourceProgress(
                             true,
                             "away",
                             2,
-                            4096,
+                            List.of(0L, 0L, 4096L),
                             1 << 20,
                             List.of(new SourceProgress.Sample(5, -6))),
                     3);
@@ -961,6 +962,7 @@ public final class Samples {
                         SOURCE.id(),
                         SOURCE.source(),
                         SOURCE.dataBytes(),
+                        SOURCE.storedBytes(),
                         SOURCE.progress()),
                 new Command.ClaimSource(VOLUME, 2, SOURCE_CLAIM),
                 new Command.ReportSource(VOLUME, SOURCE_CLAIM, SOURCE.progress()),

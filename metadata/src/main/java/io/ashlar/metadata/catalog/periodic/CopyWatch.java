@@ -6,10 +6,14 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
+import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SourceRow;
+import io.ashlar.metadata.model.SourceStatus;
 import io.ashlar.metadata.model.StalledCopy;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -21,6 +25,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +46,7 @@ public final class CopyWatch {
     private final NavigableMap<ExtentId, Pending> stalled = new TreeMap<>();
     private final Map<ServerId, Long> advancedAt = new HashMap<>();
     private Map<ServerId, List<StalledCopy>> reported = Map.of();
+    private Map<VolumeId, Long> sourcePositions = Map.of();
     private ExtentId next = FIRST;
 
     /** Resets the state after an election. Every copy gets the full time again. */
@@ -60,6 +66,7 @@ public final class CopyWatch {
                         advancedAt.put(server, now);
                     }
                 });
+        followSources(tables, now);
         List<ExtentId> page =
                 tables.unsettled().page(next, LAST, MAX_EXTENTS_PER_PASS).stream()
                         .map(Map.Entry::getKey)
@@ -86,9 +93,37 @@ public final class CopyWatch {
         reported = byServer(observed.reports().keySet());
     }
 
+    /**
+     * The copies of one runner take turns, so the progress of one counts for all their
+     * coordinators.
+     */
+    private void followSources(TablesView tables, long now) {
+        Map<VolumeId, Long> before = sourcePositions;
+        List<SourceRow> sources = SourceRule.needed(tables);
+        sourcePositions =
+                sources.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        SourceRow::volume, row -> row.progress().position()));
+        Set<RunnerRow> advanced =
+                sources.stream()
+                        .filter(row ->
+                                row.progress().position() > before.getOrDefault(row.volume(), 0L))
+                        .flatMap(row -> SourceRule.runner(tables, row).stream())
+                        .collect(Collectors.toSet());
+        sources.stream()
+                .filter(row ->
+                        SourceRule.runner(tables, row).filter(advanced::contains).isPresent())
+                .flatMap(row -> tables.volumes().require(row.volume()).lease().holder().stream())
+                .forEach(holder -> advancedAt.put(holder.server(), now));
+    }
+
     /** Returns the volumes whose copies wait for a reason that has its own warning. */
     private static Set<VolumeId> blocked(TablesView tables, Observed observed) {
         Set<VolumeId> blocked = new HashSet<>();
+        SourceRule.needed(tables).stream()
+                .filter(row -> SourceRule.state(tables, row) != SourceStatus.State.COPYING)
+                .forEach(row -> blocked.add(row.volume()));
         for (ServerReport report : observed.reports().values()) {
             report.load().unreadable().forEach(range -> blocked.add(range.volume()));
             report.load().demand().refused().stream()

@@ -4,8 +4,10 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.ClientLists;
 import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -21,6 +23,7 @@ import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.TablesView;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -103,7 +106,9 @@ final class DeletionPlans {
                     "volume '%s' is published to node '%s'; run 'volume unpublish', or add --force"
                             .formatted(c.name(), row.publications().rows().getFirst().node()));
         }
-        if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
+        if (!c.force()
+                && LeaseRule.basis(tables, row.lease()).isEmpty()
+                && !onlyCopies(tables, leader, row)) {
             throw Refusal.inUse(
                     LeaseRule.describeHolder(tables, row)
                             + "; detach its clients there, or add --force");
@@ -180,5 +185,12 @@ final class DeletionPlans {
                         Refusal.notFound(
                                 "no deleted volume with id %s is kept: see 'ashlar volume list --deleted'"
                                         .formatted(id)));
+    }
+
+    /** Whether the volume has its lease only to copy its external source, which may never end. */
+    private static boolean onlyCopies(TablesView tables, LeaderView leader, VolumeRow volume) {
+        return volume.hasSource()
+                && ClientLists.answer(tables, leader, new Query.ListClients(List.of(volume.id())))
+                        .equals(new Answer.Clients(List.of(), true));
     }
 }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Validates the commands of external sources, and turns them into log events. */
 final class SourcePlans {
@@ -52,7 +53,9 @@ final class SourcePlans {
                 || c.source().kind() == RewriteSource.Kind.REVERT
                 || c.source().bytes() > created.volume().sizeBytes()
                 || c.dataBytes().size() > created.extents().size()
-                || c.dataBytes().stream().anyMatch(bytes -> bytes < 0)) {
+                || c.storedBytes().size() != c.dataBytes().size()
+                || Stream.concat(c.dataBytes().stream(), c.storedBytes().stream())
+                        .anyMatch(bytes -> bytes < 0)) {
             throw Refusal.invalid("the source does not fit the volume that is to be created");
         }
         check(c.progress());
@@ -76,6 +79,7 @@ final class SourcePlans {
                         c.id(),
                         c.source(),
                         c.dataBytes(),
+                        c.storedBytes(),
                         Optional.empty(),
                         c.progress(),
                         0);
@@ -90,7 +94,8 @@ final class SourcePlans {
                         .collect(
                                 Collectors.toMap(
                                         ExtentRow::id,
-                                        extent -> row.remainingBytes(extent.index())));
+                                        extent ->
+                                                row.reservation(extent.index()).remainingBytes()));
         Map<DeviceId, Long> needs = new LinkedHashMap<>();
         created.locations()
                 .forEach(at ->
@@ -107,9 +112,9 @@ final class SourcePlans {
     }
 
     private static void check(SourceProgress progress) {
-        if (progress.samples().size() > SourceProgress.MAX_SAMPLES) {
-            throw Refusal.invalid(
-                    "a source has at most " + SourceProgress.MAX_SAMPLES + " samples");
+        if (progress.samples().size() > SourceProgress.MAX_SAMPLES
+                || progress.fetchedBytes().size() > VolumePlans.MAX_EXTENTS) {
+            throw Refusal.invalid("the report on a source is too long");
         }
     }
 

@@ -34,20 +34,22 @@ public final class RewriteRule {
     }
 
     /**
-     * Whether a restore or live import has created all these volumes, and has not ended. Their
-     * schedules wait for it.
+     * Whether a restore has created all these volumes and has not ended, or one of them still
+     * copies an external source. Their schedules wait for it.
      */
     public static boolean areBeingFilled(TablesView tables, List<VolumeId> volumes) {
+        if (volumes.stream().anyMatch(id -> SourceRule.of(tables, id).isPresent())) {
+            return true;
+        }
         return !volumes.isEmpty()
                 && volumes.stream()
                         .allMatch(id ->
-                                SourceRule.of(tables, id).isPresent()
-                                        || tables.rewrites()
-                                                .get(id)
-                                                .filter(row ->
-                                                        row.progress().undo()
-                                                                == RewriteProgress.Undo.DELETION)
-                                                .isPresent());
+                                tables.rewrites()
+                                        .get(id)
+                                        .filter(row ->
+                                                row.progress().undo()
+                                                        == RewriteProgress.Undo.DELETION)
+                                        .isPresent());
     }
 
     /** Answers a query. */
@@ -109,7 +111,7 @@ public final class RewriteRule {
                 .map(row -> row.progress().reservation(extent.index()).remainingBytes())
                 .or(() ->
                         SourceRule.of(tables, extent.volume())
-                                .map(row -> row.remainingBytes(extent.index())))
+                                .map(row -> row.reservation(extent.index()).remainingBytes()))
                 .or(() ->
                         tables.table(Schema.REPLICA_SPACE)
                                 .get(extent.id())

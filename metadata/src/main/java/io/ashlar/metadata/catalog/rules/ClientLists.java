@@ -1,9 +1,8 @@
-package io.ashlar.metadata.catalog.query;
+package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.AttachedClient;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -19,7 +18,7 @@ public final class ClientLists {
 
     private ClientLists() {}
 
-    public static Answer answer(TablesView tables, LeaderView leader, Query.ListClients q) {
+    public static Answer.Clients answer(TablesView tables, LeaderView leader, Query.ListClients q) {
         Set<VolumeId> wanted = Set.copyOf(q.volumes());
         List<AttachedClient> found = new ArrayList<>();
         boolean complete = true;
