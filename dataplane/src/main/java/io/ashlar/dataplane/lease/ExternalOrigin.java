@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -54,6 +55,9 @@ final class ExternalOrigin implements OriginSource {
     private long retriesAt;
     private boolean closed;
 
+    /** When the background copy sent the request for which it waits. */
+    private OptionalLong copyWaitsSince = OptionalLong.empty();
+
     ExternalOrigin(BlockCipher cipher, long sizeBytes, LongSupplier clock, Fetched fetched) {
         this.cipher = cipher;
         this.volumeBlocks = Blocks.covering(sizeBytes);
@@ -71,6 +75,13 @@ final class ExternalOrigin implements OriginSource {
         connection = Optional.of(next);
         previous.ifPresent(SourceConnection::close);
         retry();
+    }
+
+    /** Whether the background copy waits for its turn or its source, and so needs no bandwidth. */
+    boolean copyWaits() {
+        return connection.filter(SourceConnection::isOpen).isEmpty()
+                || copyWaitsSince.stream()
+                        .anyMatch(since -> clock.getAsLong() - since > RETRY_NANOS);
     }
 
     void tick() {
@@ -107,6 +118,7 @@ final class ExternalOrigin implements OriginSource {
 
     @Override
     public void readInBackground(long first, int count, Reply<Payload> reply) {
+        copyWaitsSince = OptionalLong.of(clock.getAsLong());
         submit(
                 new SourceRequest(SourceRequest.Kind.COPY, first, count),
                 answer -> reply.done(sealed((SourceReply.Data) answer, first, count)),
@@ -165,9 +177,11 @@ final class ExternalOrigin implements OriginSource {
             return;
         }
         if (answers(pending.request, answer)) {
+            ended(pending);
             pending.done.accept(answer);
         } else if (answer instanceof SourceReply.Failed(ErrorCode code, String message)
                 && code == ErrorCode.CORRUPT) {
+            ended(pending);
             pending.reply.failed(code, message);
         } else {
             if (failed.isEmpty()) {
@@ -176,6 +190,12 @@ final class ExternalOrigin implements OriginSource {
             failed.add(pending);
         }
         sendWaiting();
+    }
+
+    private void ended(Pending pending) {
+        if (pending.request.kind() == SourceRequest.Kind.COPY) {
+            copyWaitsSince = OptionalLong.empty();
+        }
     }
 
     /** Whether a reply has what was requested, and was not damaged on its way. */

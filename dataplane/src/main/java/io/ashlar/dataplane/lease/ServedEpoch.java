@@ -418,7 +418,8 @@ public final class ServedEpoch {
     }
 
     private void doTick() {
-        copies.renew(coordinator.needsCopyBandwidth() || needsOrigin(), context.now());
+        boolean flattens = needsOrigin() && external.filter(ExternalOrigin::copyWaits).isEmpty();
+        copies.renew(coordinator.needsCopyBandwidth() || flattens, context.now());
         coordinator.tick();
         if (ownLinkFault.isRunning() && !coordinator.suspectsOwnLink()) {
             ownLinkFault.reset(); // the timer is not polled while all is healthy
