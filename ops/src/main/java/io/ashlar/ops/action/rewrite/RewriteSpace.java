@@ -1,19 +1,13 @@
 package io.ashlar.ops.action.rewrite;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
-import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeView;
@@ -26,15 +20,14 @@ import io.ashlar.ops.backup.SnapshotCopy;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoredBytes;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.FreeSpace;
 import io.ashlar.ops.cluster.Polling;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Reserves the space of a rewrite before its first write. It asks for an upper bound of what the
@@ -42,15 +35,6 @@ import java.util.stream.Stream;
  * if they do not fit is the data read, to count its {@link StoredBytes}.
  */
 final class RewriteSpace {
-
-    /**
-     * A refusal stands once the free space has not grown for this long. Servers look for deleted
-     * mirrors every 5 s.
-     */
-    private static final Duration STEADY = Duration.ofSeconds(8);
-
-    /** The longest wait for devices that are compressing or reclaiming data. */
-    private static final Duration GROWTH_TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterAccess cluster;
     private final RewriteAttempt attempt;
@@ -105,6 +89,7 @@ final class RewriteSpace {
                 view().locations().values().stream()
                         .map(LocationRow::device)
                         .collect(Collectors.toSet());
+        FreeSpace space = new FreeSpace(cluster, devices::contains);
         ExtentBytes needed = content.space(volume, previous);
         ExtentBytes replaced =
                 attempt.row().progress().mixed()
@@ -114,12 +99,13 @@ final class RewriteSpace {
         ExtentBytes freed = replaced.minusInEach(saved);
         long plainBytes = needed.total();
         // A device that learns of a reservation late counts the writes until then twice.
-        boolean tight =
-                spaces(devices).stream().anyMatch(space -> space.freeBytes() < 3 * plainBytes);
-        if (tryToBegin(needed, freed)) {
+        boolean tight = space.bytes().anyMatch(free -> free < 3 * plainBytes);
+        if (FreeSpace.attempt(beginning(needed, freed)).isPresent()) {
             target.countPlain();
         } else {
-            if (!StoredBytes.compresses(volume) || keepCompressedSizes(devices)) {
+            if (!StoredBytes.compresses(volume)
+                    || space.reports().stream()
+                            .allMatch(Feature.COMPRESSED_RESERVATIONS::supportedBy)) {
                 needed = content.exactSpace(volume, previous).orElse(needed);
             }
             if (saved > 0) {
@@ -129,68 +115,19 @@ final class RewriteSpace {
                                         StoredBytes.atLeast(volume).read(source, ranges)),
                                 Math::max);
             }
-            beginWhileSpaceGrows(devices, needed, freed);
+            var _ = space.retryWhileGrowing(beginning(needed, freed));
         }
         if (tight) {
             target.awaitReservation();
         }
     }
 
-    private boolean tryToBegin(ExtentBytes needed, ExtentBytes freed) {
-        cluster.checkNotCancelled();
-        try {
+    private Supplier<RewriteRow> beginning(ExtentBytes needed, ExtentBytes freed) {
+        return () -> {
+            cluster.checkNotCancelled();
             attempt.begin(undo, needed, freed);
-            return true;
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NO_SPACE) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    /**
-     * The space of data that was just deleted, or is being compressed, is reported with a delay.
-     */
-    private void beginWhileSpaceGrows(
-            Set<DeviceId> devices, ExtentBytes needed, ExtentBytes freed) {
-        Polling all = new Polling();
-        Polling sinceGrowth = new Polling();
-        long before = 0;
-        while (!sinceGrowth.exceeds(STEADY) && !all.exceeds(GROWTH_TIMEOUT)) {
-            if (tryToBegin(needed, freed)) {
-                return;
-            }
-            all.pause();
-            long free = spaces(devices).stream().mapToLong(DeviceSpace::freeBytes).sum();
-            if (free > before + SpaceLimits.FULL_BYTES) {
-                sinceGrowth = new Polling();
-            }
-            before = free;
-        }
-        attempt.begin(undo, needed, freed);
-    }
-
-    private boolean keepCompressedSizes(Set<DeviceId> devices) {
-        return reports()
-                .filter(report -> !Feature.COMPRESSED_RESERVATIONS.supportedBy(report))
-                .flatMap(report -> report.devices().stream())
-                .noneMatch(space -> devices.contains(space.device()));
-    }
-
-    private Stream<ServerReport> reports() {
-        return Answers.retryWhileUnavailable(
-                () -> cluster.ask(new Query.ListServers(true), Answer.Servers.class))
-                .reports()
-                .values()
-                .stream();
-    }
-
-    private List<DeviceSpace> spaces(Set<DeviceId> devices) {
-        return reports()
-                .flatMap(report -> report.devices().stream())
-                .filter(space -> devices.contains(space.device()))
-                .toList();
+            return attempt.row();
+        };
     }
 
     /**
@@ -211,7 +148,7 @@ final class RewriteSpace {
                             metadata -> SpaceQueries.volumes(metadata, List.of(volume.id())));
             Optional<VolumeUsage.Bytes> bytes =
                     usage.stream().findFirst().flatMap(VolumeUsage::bytes);
-            if (usage.isEmpty() || bytes.isPresent() || polling.exceeds(STEADY)) {
+            if (usage.isEmpty() || bytes.isPresent() || polling.exceeds(FreeSpace.STEADY)) {
                 return bytes.map(VolumeUsage.Bytes::saved).orElse(Long.MAX_VALUE);
             }
             polling.pause(); // a new leader has no sizes yet
