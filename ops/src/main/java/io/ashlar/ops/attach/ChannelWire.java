@@ -1,5 +1,7 @@
 package io.ashlar.ops.attach;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -8,6 +10,7 @@ import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.stream.Stream;
 
 /** A connection over TCP or a Unix socket. It has no timeouts: closing it ends a blocked call. */
@@ -35,6 +38,8 @@ final class ChannelWire implements Transport {
             channel.connect(address);
         } catch (IOException e) {
             throw SocketWire.broken(e);
+        } catch (UnresolvedAddressException e) {
+            throw new StorageException(ErrorCode.UNAVAILABLE, "the host name is unknown", e);
         }
     }
 

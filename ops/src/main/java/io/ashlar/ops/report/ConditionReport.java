@@ -34,7 +34,10 @@ public record ConditionReport(
                 Optional<Integer> toleratedPeerFailures,
         @JsonPropertyDescription(
                         "Why it is not readable or writable, such as `power-loss`; the most severe first.")
-                List<String> causes) {
+                List<String> causes,
+        @JsonPropertyDescription(
+                        "The instant restore or live import on which it still depends, with its progress.")
+                Optional<String> source) {
 
     /** The report for a metadata leader of an earlier version. */
     private static final ConditionReport UNKNOWN =
@@ -46,7 +49,8 @@ public record ConditionReport(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    List.of());
+                    List.of(),
+                    Optional.empty());
 
     /** Builds the report of a condition, if the metadata leader has provided one. */
     public static ConditionReport of(Optional<VolumeCondition> condition) {
@@ -70,7 +74,11 @@ public record ConditionReport(
                         .filter(kind -> kind.reads().and(kind.writes()) != Verdict.YES)
                         .map(ConditionReport::word)
                         .distinct()
-                        .toList());
+                        .toList(),
+                condition
+                        .fault(VolumeFault.Kind.SOURCE)
+                        .or(() -> condition.fault(VolumeFault.Kind.NO_SOURCE))
+                        .map(VolumeFault::subject));
     }
 
     private static String word(Enum<?> constant) {

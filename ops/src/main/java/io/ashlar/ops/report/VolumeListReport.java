@@ -31,6 +31,10 @@ public record VolumeListReport(List<Row> volumes, Optional<String> next) impleme
 
         /** Adds to the state of the mirrors what it does not show. */
         String healthText() {
+            return stateText() + condition.source().map(copy -> " (" + copy + ")").orElse("");
+        }
+
+        private String stateText() {
             String state = volume.healthText(condition.usableMirrors());
             if (volume.rewrite().isPresent()
                     || volume.health().equals("unavailable")

@@ -3,10 +3,13 @@ package io.ashlar.ops.source;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An immutable disk image that is read in blocks of 4 KiB. Blocks beyond its end are holes. Calls
@@ -30,6 +33,19 @@ public interface SourceImage extends AutoCloseable {
      * Reads exactly these blocks for a caller that proceeds in ascending order, and reads ahead.
      */
     Payload readInOrder(long first, int count);
+
+    /** Reads one block; nothing if it is damaged. */
+    default Optional<Payload> block(long number) {
+        try {
+            Range range = read(number, 1);
+            return Optional.of(range.blocks().slice((int) (number - range.first()), 1));
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.CORRUPT) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
 
     /** Returns the data and the holes of at least the first of {@code count} blocks. */
     BlockRuns status(long first, int count);

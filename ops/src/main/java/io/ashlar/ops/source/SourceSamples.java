@@ -15,6 +15,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -42,7 +43,7 @@ public final class SourceSamples {
                                     .mapToInt(BlockRuns.Run::first)
                                     .findFirst()
                                     .orElse(0);
-            samples.add(read(image, block, salt));
+            read(image, block, salt).ifPresent(samples::add);
         }
         return samples;
     }
@@ -59,9 +60,9 @@ public final class SourceSamples {
         }
     }
 
-    private static Sample read(SourceImage image, long block, UUID salt) {
-        SourceImage.Range range = image.read(block, 1);
-        return of(block, range.blocks().slice((int) (block - range.first()), 1), salt);
+    /** A damaged block gives no sample, so that it does not stop the copy of the others. */
+    private static Optional<Sample> read(SourceImage image, long block, UUID salt) {
+        return image.block(block).map(data -> of(block, data, salt));
     }
 
     /**
@@ -74,7 +75,7 @@ public final class SourceSamples {
             throw changed("it has %,d bytes, but had %,d".formatted(image.bytes(), bytes));
         }
         for (Sample sample : samples) {
-            if (!read(image, sample.block(), salt).equals(sample)) {
+            if (!read(image, sample.block(), salt).orElse(sample).equals(sample)) {
                 throw changed("it has other content at offset " + (sample.block() << Blocks.SHIFT));
             }
         }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.attach;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +18,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -209,6 +211,29 @@ class NbdImageTest {
                                                                     image, SIZE, other, salt))
                                             .getMessage())
                             .contains("offset 8192"));
+        }
+    }
+
+    @Test
+    void anUnreadableSampleDoesNotCountAsAChange() throws IOException {
+        UUID salt = new UUID(1, 2);
+        try (NbdImage image = open(Behaviour.FAILS_READS)) {
+            assertDoesNotThrow(() ->
+                    SourceSamples.check(
+                            image,
+                            SIZE,
+                            List.of(SourceSamples.of(2, Payload.zeros(1), salt)),
+                            salt));
+        }
+    }
+
+    @Test
+    void anUnresolvedHostIsAnOrdinaryFailure() {
+        try (ChannelWire wire =
+                new ChannelWire(InetSocketAddress.createUnresolved("unknown.invalid", 1))) {
+            assertEquals(
+                    ErrorCode.UNAVAILABLE,
+                    assertThrows(StorageException.class, wire::connect).code());
         }
     }
 

@@ -40,7 +40,7 @@ final class BackupContent implements RewriteContent {
                 new RewriteSource(
                         RewriteSource.Kind.RESTORE,
                         backup.volume() + "@" + backup.name(),
-                        backup.cluster() + "/" + backup.volumeId() + "/" + backup.snapshotId(),
+                        Backups.version(backup),
                         0,
                         recordedLocation(store),
                         store.recordedKeySource(),

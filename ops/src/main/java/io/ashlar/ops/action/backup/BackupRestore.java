@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.backup;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -187,6 +188,16 @@ public final class BackupRestore {
             inheritance(saved, wanted).compare(existing.get());
         }
         return report;
+    }
+
+    /**
+     * Restores to a new volume of at least {@code minimumBytes}, which is usable before its data is
+     * copied.
+     */
+    @Internal
+    public void instantly(String name, UUID request, long minimumBytes, RestoreOptions wanted) {
+        new InstantRestore(cluster, store, backups, backup, content.source(), warnings)
+                .run(name, request, minimumBytes, wanted);
     }
 
     /** Completes a new volume whose data an earlier attempt has restored. */

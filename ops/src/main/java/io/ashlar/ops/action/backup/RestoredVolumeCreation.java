@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.volume.InitialCopies;
+import io.ashlar.ops.action.volume.NewSource;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
@@ -42,6 +43,8 @@ final class RestoredVolumeCreation {
     /** Why each of the policies that were tried is unsuitable. */
     private final List<String> refusals = new ArrayList<>();
 
+    private Optional<NewSource> source = Optional.empty();
+
     RestoredVolumeCreation(
             MetadataRequests cluster,
             Backup backup,
@@ -53,6 +56,12 @@ final class RestoredVolumeCreation {
         this.saved = saved;
         this.options = options;
         this.warnings = warnings;
+    }
+
+    /** Makes the volume read from this source, instead of being empty. */
+    RestoredVolumeCreation from(NewSource wanted) {
+        source = Optional.of(wanted);
+        return this;
     }
 
     VolumeRow run(String name, long sizeBytes) {
@@ -177,6 +186,7 @@ final class RestoredVolumeCreation {
         long extentBytes = sizeBytes == backup.size() ? saved.extentBytes() : 0;
         VolumeView created =
                 new VolumeCreation(cluster, settings, options.labels())
+                        .from(source)
                         .create(
                                 name,
                                 sizeBytes,

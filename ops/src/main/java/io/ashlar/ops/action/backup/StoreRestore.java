@@ -2,6 +2,7 @@ package io.ashlar.ops.action.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -49,7 +50,7 @@ public final class StoreRestore {
                             "its rewrite has not ended: run 'ashlar rewrite finish "
                                     + volume
                                     + "'");
-                } else if (found.isPresent()) {
+                } else if (found.filter(row -> !isStarting(row)).isPresent()) {
                     requireNotBlank(backups, found.get());
                     existing.add(volume);
                 } else if (hasBackups(backups, volume)) {
@@ -90,6 +91,13 @@ public final class StoreRestore {
                     "the volume exists, but was never written: use 'ashlar backup restore %s --overwrite'"
                             .formatted(name));
         }
+    }
+
+    /**
+     * Whether the command of an instant restore was interrupted. Repeating it completes the volume.
+     */
+    private static boolean isStarting(VolumeRow volume) {
+        return volume.hasSource() && volume.labels().containsKey(Labels.RESTORING);
     }
 
     private static boolean hasBackups(Backups backups, String volume) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.crypt.WrappedKey;
@@ -11,6 +12,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -35,6 +38,7 @@ public final class VolumeCreation {
     private final MetadataRequests metadata;
     private final VolumeSettings given;
     private final Map<String, String> labels;
+    private Optional<NewSource> source = Optional.empty();
 
     public VolumeCreation(MetadataRequests metadata) {
         this(metadata, VolumeSettings.NONE, Map.of());
@@ -50,6 +54,13 @@ public final class VolumeCreation {
         this.given = given;
         this.labels = new TreeMap<>(labels);
         this.labels.putAll(given.toLabels());
+    }
+
+    /** Makes {@link #create} create volumes that read from this source, if there is one. */
+    @Internal
+    public VolumeCreation from(Optional<NewSource> wanted) {
+        source = wanted;
+        return this;
     }
 
     /** Generates a volume key, wrapped by the first master key in the file, if a file is given. */
@@ -92,11 +103,14 @@ public final class VolumeCreation {
                             () -> without("encrypted volumes")));
         }
         VolumeSettings stored = given.in(VolumeSetting.Storage.TABLE).only(given::isSet);
-        return submit(
+        Command creation =
                 stored.isEmpty()
                         ? command
-                        : new Command.CreateWithSettings(command, stored.toText()),
-                settings);
+                        : new Command.CreateWithSettings(command, stored.toText());
+        boolean compressed = VolumeCompression.of(labels) == VolumeCompression.ZSTD;
+        Function<Command, VolumeView> submit = each -> submit(each, settings);
+        return source.map(from -> from.create(metadata, creation, extentBytes, compressed, submit))
+                .orElseGet(() -> submit.apply(creation));
     }
 
     /**

@@ -1,0 +1,151 @@
+package io.ashlar.ops.source;
+
+import io.ashlar.common.api.Internal;
+import io.ashlar.common.block.Blocks;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when the requests to one runner's sources may run. The background copies yield to the
+ * reads for which clients wait, and only two run at a time, so that their read-ahead fits into the
+ * cache. The others take turns with them. Thread-safe.
+ */
+@Internal
+public final class CopySchedule {
+
+    private static final int CONCURRENT_COPIES = 2;
+
+    /** The memory of all clients' reads in flight. One source may take a quarter. */
+    private static final int MEMORY_BYTES =
+            (int) Math.min(128 << 20, Math.max(24 << 20, Runtime.getRuntime().maxMemory() / 4));
+
+    /**
+     * A read is fetched, decoded, assembled and encoded, and comes with up to a chunk on each side.
+     */
+    private static final int COPIES_IN_MEMORY = 4;
+
+    private static final int EXTRA_BLOCKS = 64;
+
+    /** A copy yields no longer than this, so that it ends even if clients never pause. */
+    private static final Duration LONGEST_YIELD = Duration.ofMillis(500);
+
+    private static final Duration TURN = Duration.ofSeconds(30);
+
+    /** A copy that has asked for nothing for this long loses its turn. */
+    private static final Duration IDLE = Duration.ofSeconds(2);
+
+    private final Semaphore slots = new Semaphore(CONCURRENT_COPIES, true);
+    private final Object clients = new Object();
+    private final Semaphore memory = new Semaphore(MEMORY_BYTES, true);
+    private int clientReads;
+
+    private void countClientReads(int change) {
+        synchronized (clients) {
+            clientReads += change;
+            clients.notifyAll();
+        }
+    }
+
+    private void yieldToClients() throws InterruptedException {
+        long deadline = System.nanoTime() + LONGEST_YIELD.toNanos();
+        synchronized (clients) {
+            while (clientReads > 0 && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(clients, deadline - System.nanoTime());
+            }
+        }
+    }
+
+    /** The share of one source. */
+    @Internal
+    public final class Share implements AutoCloseable {
+        private final Semaphore ownMemory = new Semaphore(MEMORY_BYTES / 4, true);
+        private boolean fetching;
+        private boolean held;
+        private boolean closed;
+        private long heldSince;
+        private long usedAt;
+
+        /**
+         * Runs a read of this many blocks for which a client waits, once there is memory for it.
+         */
+        public void forClient(int blocks, Runnable read) {
+            int bytes = COPIES_IN_MEMORY * (blocks + EXTRA_BLOCKS) * Blocks.SIZE;
+            ownMemory.acquireUninterruptibly(bytes);
+            memory.acquireUninterruptibly(bytes);
+            countClientReads(1);
+            try {
+                read.run();
+            } finally {
+                countClientReads(-1);
+                memory.release(bytes);
+                ownMemory.release(bytes);
+            }
+        }
+
+        /** Runs a read of the background copy in its turn. */
+        public void forCopy(Runnable read) throws InterruptedException {
+            if (!keep()) {
+                slots.acquire();
+                acquired();
+            }
+            try {
+                yieldToClients();
+                read.run();
+            } finally {
+                fetched();
+            }
+        }
+
+        private synchronized void fetched() {
+            fetching = false;
+            usedAt = System.nanoTime();
+        }
+
+        private synchronized boolean keep() {
+            fetching = true;
+            usedAt = System.nanoTime();
+            if (usedAt - heldSince > TURN.toNanos() && slots.hasQueuedThreads()) {
+                release();
+            }
+            return held;
+        }
+
+        private synchronized void acquired() {
+            if (held || closed) {
+                slots.release();
+            } else {
+                held = true;
+                heldSince = System.nanoTime();
+                usedAt = heldSince;
+            }
+        }
+
+        /**
+         * Gives up the turn if the copy is idle or its source hangs. Call it about every second.
+         */
+        public synchronized void tick() {
+            if (System.nanoTime() - usedAt > (fetching ? TURN : IDLE).toNanos()) {
+                release();
+            }
+        }
+
+        private void release() {
+            if (held) {
+                held = false;
+                slots.release();
+            }
+        }
+
+        @Override
+        public synchronized void close() {
+            closed = true;
+            release();
+        }
+    }
+
+    /** Returns the share of another source. */
+    public Share newShare() {
+        return new Share();
+    }
+}
