@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The daemon that runs scheduled backups, restore drills and replication. One thread sends
- * heartbeats to the metadata group and receives job assignments; each run has a thread of its own.
- * Thread-safe.
+ * The daemon that runs scheduled backups, restore drills and replication, and serves external
+ * sources. One thread sends heartbeats to the metadata group and receives job assignments; each run
+ * has a thread of its own. Thread-safe.
  */
 public final class Runner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
@@ -55,6 +55,7 @@ public final class Runner implements AutoCloseable {
     private final MetadataClient metadata;
     private final RunnerSessions sessions;
     private final Drills drills;
+    private final Sources sources;
     private final Replicator replicator;
     private final Metrics metrics = new Metrics();
     private final Semaphore wake = new Semaphore(0);
@@ -94,6 +95,7 @@ public final class Runner implements AutoCloseable {
                         new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release));
         this.replicator = new Replicator(id, client, tls);
         this.drills = new Drills(id, context, stores);
+        this.sources = new Sources(id, client, tls);
         metrics.show(
                 "runner", name, RunnerReading.class, () -> sessions.reading(stores.unresponsive()));
     }
@@ -114,6 +116,7 @@ public final class Runner implements AutoCloseable {
         Runner runner = new Runner(name, group, tls);
         runner.heartbeats.start();
         runner.drills.start();
+        runner.sources.start();
         runner.replicator.start();
         return runner;
     }
@@ -195,6 +198,7 @@ public final class Runner implements AutoCloseable {
                 metadata) {
             heartbeats.join();
             drills.close(CANCEL_LIMIT);
+            sources.close(CANCEL_LIMIT);
             sessions.end();
         } catch (StorageException e) {
             LOG.warn("the runner's session is left to expire: {}", e.getMessage());

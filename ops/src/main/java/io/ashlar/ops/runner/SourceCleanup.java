@@ -1,0 +1,46 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.SourceProgress;
+import io.ashlar.metadata.model.SourceRow;
+import io.ashlar.metadata.model.SourceStatus;
+import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.rewrite.RestoreHolds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Releases the hold of a source that its volume no longer needs, and then removes its row. */
+final class SourceCleanup implements SourceSession.Job {
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+
+    private final ClusterAccess cluster;
+    private final SourceRow row;
+    private volatile String failure = "";
+
+    SourceCleanup(ClusterAccess cluster, SourceRow row) {
+        this.cluster = cluster;
+        this.row = row;
+    }
+
+    @Override
+    public SourceProgress update(SourceStatus now) {
+        return row.progress().failed(failure);
+    }
+
+    @Override
+    public Boolean run() throws InterruptedException {
+        while (true) {
+            List<String> warnings = new ArrayList<>();
+            RestoreHolds.release(cluster, row.id(), row.source(), warnings::add);
+            if (warnings.isEmpty()) {
+                cluster.submit(new Command.RemoveSource(row.volume()), Answer.Done.class);
+                return true;
+            }
+            failure = warnings.getFirst();
+            Thread.sleep(RETRY_DELAY);
+        }
+    }
+}
