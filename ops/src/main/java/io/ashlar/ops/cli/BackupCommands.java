@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -15,6 +16,7 @@ import io.ashlar.ops.action.backup.BackupChecks;
 import io.ashlar.ops.action.backup.BackupCreation;
 import io.ashlar.ops.action.backup.BackupLists;
 import io.ashlar.ops.action.backup.BackupRestore;
+import io.ashlar.ops.action.backup.BackupServer;
 import io.ashlar.ops.action.backup.ClaimBackups;
 import io.ashlar.ops.action.backup.RestoreOptions;
 import io.ashlar.ops.action.backup.StoreRestore;
@@ -41,6 +43,7 @@ import io.ashlar.ops.report.BackupsReport;
 import io.ashlar.ops.report.ClaimBackupsReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.RestoreReport;
+import io.ashlar.ops.report.SourceStartReport;
 import io.ashlar.ops.report.StoreRestoreReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -229,6 +232,11 @@ final class BackupCommands {
                     boolean overwrite,
             @Mixin OverwriteOptions guards,
             @Option(
+                            names = "--instant",
+                            description =
+                                    "Makes a new volume usable at once. A runner copies its data in the background.")
+                    boolean instant,
+            @Option(
                             names = "--skip-unreadable",
                             description =
                                     "Restores damaged blocks as zeros and lists them. The exit code is 1 if there are any.")
@@ -250,6 +258,12 @@ final class BackupCommands {
         if (toFile.isPresent() && (to.isPresent() || masterKey.isPresent())) {
             throw usage("restore", "--to-file cannot be combined with --to or --master-key");
         }
+        if (instant && (toFile.isPresent() || overwrite)) {
+            throw usage(
+                    "restore",
+                    "--instant creates a new volume, so it cannot be combined with --to-file or --overwrite");
+        }
+        long startNanos = System.nanoTime();
         VolumePolicy _ =
                 settings.given()
                         .applyTo(VolumeSettings.DEFAULT_POLICY); // refuses invalid options early
@@ -258,9 +272,12 @@ final class BackupCommands {
                 new RestoreOptions(
                         RestoreOptions.Caller.OPERATOR, settings.given(), key, blockSize, Map.of());
         Optional<SnapshotName> name = SnapshotName.of(target);
-        run(
+        this.<Report>run(
                 store,
-                (jobs, from) -> jobs.restore(from, target, to, overwrite, settings.given()),
+                (jobs, from) ->
+                        instant
+                                ? jobs.restoreInstantly(from, target, to, settings.given())
+                                : jobs.restore(from, target, to, overwrite, settings.given()),
                 backups -> {
                     Backup backup =
                             backups.find(
@@ -276,6 +293,12 @@ final class BackupCommands {
                                     this::progress,
                                     warnings,
                                     err::println);
+                    if (instant) {
+                        String volume = to.orElse(backup.volume());
+                        restore.instantly(volume, UUID.randomUUID(), 0, options);
+                        return SourceStartReport.since(
+                                startNanos, volume, backup.volume() + "@" + backup.name());
+                    }
                     return toFile.isPresent()
                             ? restore.toFile(toFile.get(), overwrite)
                             : restore.toVolume(
@@ -284,7 +307,10 @@ final class BackupCommands {
                                     Optional.of(guards.policy()).filter(_ -> overwrite),
                                     options);
                 },
-                BackupCommands::damage);
+                report ->
+                        report instanceof RestoreReport restored
+                                ? damage(restored)
+                                : Optional.empty());
     }
 
     @LongRunning(until = "the volumes are restored", local = true)
@@ -298,6 +324,11 @@ final class BackupCommands {
                             paramLabel = "PREFIX",
                             description = "Restores only the volumes whose names begin with this.")
                     Optional<String> prefix,
+            @Option(
+                            names = "--instant",
+                            description =
+                                    "Makes each volume usable at once. The runners copy the data in the background.")
+                    boolean instant,
             @Mixin SettingOptions settings,
             @Option(
                             names = "--master-key",
@@ -309,26 +340,30 @@ final class BackupCommands {
         VolumeSettings given = settings.given();
         BackupStoreAccess access = store.access(session);
         BiConsumer<Backups, Backup> restore =
-                (backups, backup) ->
-                        new BackupRestore(
-                                        session,
-                                        access,
-                                        backups,
-                                        backup,
-                                        /* skipUnreadable= */ false,
-                                        this::progress,
-                                        warnings,
-                                        err::println)
-                                .toVolume(
-                                        backup.volume(),
-                                        RewriteRequest.once(),
-                                        Optional.empty(),
-                                        RestoreOptions.of(
-                                                RestoreOptions.Caller.OPERATOR,
-                                                given,
-                                                VolumeCreation.newKey(
-                                                        masterKey.filter(
-                                                                _ -> backup.encrypted()))));
+                (backups, backup) -> {
+                    BackupRestore one =
+                            new BackupRestore(
+                                    session,
+                                    access,
+                                    backups,
+                                    backup,
+                                    /* skipUnreadable= */ false,
+                                    this::progress,
+                                    warnings,
+                                    err::println);
+                    RestoreOptions options =
+                            RestoreOptions.of(
+                                    RestoreOptions.Caller.OPERATOR,
+                                    given,
+                                    VolumeCreation.newKey(
+                                            masterKey.filter(_ -> backup.encrypted())));
+                    if (instant) {
+                        one.instantly(backup.volume(), UUID.randomUUID(), 0, options);
+                    } else {
+                        one.toVolume(
+                                backup.volume(), RewriteRequest.once(), Optional.empty(), options);
+                    }
+                };
         StoreRestoreReport report =
                 access.use(
                         session,
@@ -346,6 +381,54 @@ final class BackupCommands {
                     ErrorCode.IO, "not restored: " + String.join(", ", report.failed().keySet()));
         }
         warnings.succeeded();
+    }
+
+    @Command(
+            name = "serve",
+            description =
+                    "Serves a backup as a read-only NBD export, until it is stopped. This needs no cluster.")
+    void serve(
+            @Parameters(
+                            paramLabel = "VOLUME[@NAME]",
+                            description = "The backup; without a name, the newest of the volume.")
+                    String target,
+            @Option(
+                            names = "--socket",
+                            paramLabel = "FILE",
+                            description = "The Unix socket to listen on (default: VOLUME.sock).")
+                    Optional<Path> socket,
+            @Option(
+                            names = "--listen",
+                            paramLabel = "HOST:PORT",
+                            description =
+                                    "Listens on TCP instead, without TLS: whoever can connect can read the backup.")
+                    Optional<HostPort> listen,
+            @Option(
+                            names = "--skip-unreadable",
+                            description =
+                                    "Serves damaged blocks as zeros, with a warning, instead of failing their reads.")
+                    boolean skipUnreadable,
+            @Mixin StoreOptions store) {
+        if (socket.isPresent() && listen.isPresent()) {
+            throw usage("serve", "--socket cannot be combined with --listen");
+        }
+        Optional<SnapshotName> name = SnapshotName.of(target);
+        store.access(session)
+                .use(
+                        session,
+                        err::println,
+                        backups -> {
+                            Backup backup =
+                                    backups.find(
+                                            name.map(SnapshotName::volume).orElse(target),
+                                            name.map(SnapshotName::snapshot));
+                            new BackupServer(backups, backup, skipUnreadable, err::println)
+                                    .run(
+                                            listen,
+                                            socket.orElse(Path.of(backup.volume() + ".sock")),
+                                            session::print);
+                            return true;
+                        });
     }
 
     /** Describes the data that a restore has skipped, if any. */

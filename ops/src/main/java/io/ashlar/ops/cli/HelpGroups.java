@@ -20,7 +20,7 @@ final class HelpGroups {
                     new Group("Use volumes", "volume mount unmount attach detach host-key bench"),
                     new Group(
                             "Protect data",
-                            "snapshot store backup replication remote rewrite hold"),
+                            "snapshot store backup source replication remote rewrite hold"),
                     new Group(
                             "Monitor and diagnose",
                             "status explain doctor events notify top df console support-bundle"),

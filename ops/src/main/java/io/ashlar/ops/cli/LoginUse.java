@@ -41,7 +41,7 @@ enum LoginUse {
 
     /** These need no cluster if they are given the location of a store. */
     private static final String ON_STORE =
-            "backup (list|verify|claims|tables|prune|delete|release)";
+            "backup (list|verify|claims|tables|prune|delete|release|serve)";
 
     /** The options for which the API has no equivalent. */
     private static final Map<String, List<String>> DIRECT_OPTIONS =

@@ -52,6 +52,7 @@ final class Subcommands {
         all.put("store", () -> new StoreCommands(session, err));
         all.put("replication", () -> new ReplicationCommands(session));
         all.put("remote", () -> new RemoteCommands(session));
+        all.put("source", () -> new SourceCommands(session, err));
         all.put("rewrite", () -> new RewriteCommands(session, err));
         all.put("hold", () -> new HoldCommands(session));
         all.put("bench", () -> new BenchCommand(session, err));

@@ -30,6 +30,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.rewrite.VolumeRewrite;
 import io.ashlar.ops.action.server.MirrorMoves;
+import io.ashlar.ops.action.source.LiveImport;
 import io.ashlar.ops.action.volume.ClientReconnect;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DeletedSnapshots;
@@ -74,6 +75,7 @@ import io.ashlar.ops.report.PurgeReport;
 import io.ashlar.ops.report.RekeyReport;
 import io.ashlar.ops.report.RenameReport;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.SourceStartReport;
 import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumeSettingsReport;
@@ -338,7 +340,7 @@ final class VolumeCommands {
                     Report withPaths =
                             new HostPathsReport.Appended(
                                     view.volume()
-                                            .origin()
+                                            .parent()
                                             .flatMap(origin -> name(metadata, origin))
                                             .map(report::ofClone)
                                             .orElse(report),
@@ -640,11 +642,17 @@ final class VolumeCommands {
             name = "import",
             description = {
                 "Writes a disk image to a volume, starting at offset 0.",
-                "If the volume has data, the image is read first, and a snapshot keeps the old content."
+                "If the volume has data, the image is read first, and a snapshot keeps the old content.",
+                "With --live, creates a volume from an NBD export instead. It is usable at once, and a runner copies the data in the background."
             })
     void importImage(
             @Parameters(paramLabel = "NAME") String name,
-            @Parameters(paramLabel = "FILE") Path file,
+            @Parameters(
+                            paramLabel = "FILE",
+                            description =
+                                    "The image, or with --live an address such as nbd://HOST/EXPORT.")
+                    String source,
+            @Mixin LiveImportOptions live,
             @Option(
                             names = "--format",
                             paramLabel = "FORMAT",
@@ -657,10 +665,18 @@ final class VolumeCommands {
                     Optional<String> format,
             @Mixin OverwriteOptions options) {
         Warnings warnings = new Warnings(session, progress);
+        Optional<LiveImport.Target> target = live.target(name);
+        if (target.isPresent()) {
+            long startNanos = System.nanoTime();
+            new LiveImport(session, warnings).run(UUID.randomUUID(), source, target.get());
+            session.print(SourceStartReport.since(startNanos, name, source));
+            warnings.succeeded();
+            return;
+        }
         session.print(
                 transfer(name)
                         .importFrom(
-                                file,
+                                Path.of(source),
                                 format,
                                 new VolumeRewrite(session, session.volume(name).volume(), warnings),
                                 options.policy()));

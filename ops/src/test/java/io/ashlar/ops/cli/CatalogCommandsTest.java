@@ -28,9 +28,12 @@ class CatalogCommandsTest {
             volume purge: PurgeVolume
             volume protect: ChangeSettings
             volume unprotect: ChangeSettings
+            source move: ChangeSource
+            source skip-unreadable: ChangeSource
+            source abandon: AbandonSource RemoveSource
             volume flatten: FlattenVolume
             volume grow: GrowVolume
-            volume import: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
+            volume import: CreateFromSource ChangeSettings DeleteVolume DeletePermanently RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
             volume label: SetLabels
             volume override: OverrideInSync OverrideWithZeros
             resume: ResumeInSync
@@ -47,8 +50,8 @@ class CatalogCommandsTest {
             snapshot schedule: SetSchedule SetCalendarSchedule
             snapshot unschedule: RemoveSchedule
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
-            backup restore: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ChangeSettings DeletePermanently SetCalendarSchedule
-            backup restore-all: StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ChangeSettings DeletePermanently SetCalendarSchedule
+            backup restore: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ChangeSettings DeletePermanently SetCalendarSchedule
+            backup restore-all: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ChangeSettings DeletePermanently SetCalendarSchedule
             backup drill: RequestDrill
             backup run: RequestJob
             backup schedule: SetJob SetDrilledJob ProtectJob SetCalendarSchedule
@@ -112,7 +115,7 @@ class CatalogCommandsTest {
             """
             volume etag, volume export, volume handover, volume list, volume reconnect, volume show,
             mount, unmount, machine list, machine tokens, machine adopt, cluster shutdown, cluster start,
-            host-key list, host-key show,
+            host-key list, host-key show, backup serve, source list, source wait,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
             notify list, store kit, store list, store show, login, logout, support-bundle,
             backup claims, backup delete, backup list, backup prune, backup release, backup repair,

@@ -41,13 +41,14 @@ class CommandStyleTest extends OnFakeSite {
                     "store (add|set|kit)|notify (add|test)",
                     "backup (claims|tables)|replication (demote|set|test)|rewrite abandon",
                     "host-key (create|rotate|confirm)",
+                    "source (move|skip-unreadable|abandon)",
                     "machine (adopt|revoke-token|set|tokens?)",
                     "device (adopt|describe|grow|inspect|replace|set-class)",
                     "metadata (add|check|export|import|override|readdress|rebuild|transfer)",
                     "remote (add|set)|token (create|revoke)|config (check|example|init)",
                     "init|detach|status|explain|doctor|resume|df|balance|settings|completion|names",
                     // These run for as long as the user wants.
-                    "agent|attach|api|csi|runner|console|dev|train|bench|events|top");
+                    "backup serve|agent|attach|api|csi|runner|console|dev|train|bench|events|top");
 
     private static final Pattern DESCRIBES_DURATION =
             Pattern.compile("(?i)timeout|delay|interval|duration|how long|seconds|minutes|-every");

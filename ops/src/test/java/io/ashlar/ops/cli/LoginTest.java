@@ -108,10 +108,10 @@ class LoginTest extends CommandRunner {
             String.join(
                     "|",
                     "volume (import|export|rekey|override)|snapshot diff|server remove|mirror move",
-                    "backup (claims|prune|release|repair|restore-all|tables)|device (remove|set-class)",
+                    "backup (claims|prune|release|repair|restore-all|serve|tables)|device (remove|set-class)",
                     "replication (add|create|delete|demote|promote|rejoin|set|test)",
                     "metadata (add|export|remove|transfer)|bench|doctor|resume|console|settings",
-                    "(remote|rewrite|hold|token|cluster|host-key) .*",
+                    "(remote|rewrite|source|hold|token|cluster|host-key) .*",
                     "store (?!list).*|machine (?!list|adopt).*|support-bundle|notify .*");
 
     @AutoClose private final TestApi api;
