@@ -13,6 +13,7 @@ import io.ashlar.ops.report.BackupPruneReport;
 import io.ashlar.ops.report.BackupsReport;
 import io.ashlar.ops.report.RestoreReport;
 import io.ashlar.ops.report.RevertReport;
+import io.ashlar.ops.report.SourceStartReport;
 import io.ashlar.ops.report.TransferReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,8 @@ public final class ApiJobs {
     private record NewBackup(Optional<String> snapshot, boolean full) {}
 
     private record Restore(String to, boolean overwrite, Map<String, Object> policy) {}
+
+    private record InstantRestore(String to, boolean instant, Map<String, Object> policy) {}
 
     /** Follows the jobs that a command waits for. */
     public interface Observer {
@@ -238,5 +241,20 @@ public final class ApiJobs {
                                         .formatted(job.id)));
         result.warnings.forEach(warnings);
         return result;
+    }
+
+    /** Restores a backup to a new volume, and returns once that can be used. */
+    public SourceStartReport restoreInstantly(
+            String store, String target, Optional<String> to, VolumeSettings settings) {
+        long startNanos = System.nanoTime();
+        BackupsReport.Backup backup = find(store, target);
+        String volume = to.orElse(backup.volume());
+        var _ =
+                result(
+                        run(
+                                "POST",
+                                path(store, backup.volume(), backup.name()) + "/restore",
+                                Optional.of(new InstantRestore(volume, true, settings.byKey()))));
+        return SourceStartReport.since(startNanos, volume, backup.volume() + "@" + backup.name());
     }
 }

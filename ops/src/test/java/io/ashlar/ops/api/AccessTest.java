@@ -79,6 +79,8 @@ class AccessTest {
             deleteBackup PVA
             verifyBackup PVA
             restoreBackup PVA {'to':'a-new'}
+            listSources vVA
+            importVolume A {'name':'a-new','address':'invalid'}
             getRewrite pvPVA
             finishRewrite PVA
             undoRewrite PVA

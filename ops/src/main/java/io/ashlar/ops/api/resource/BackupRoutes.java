@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 /** The routes that make, list, verify, restore and delete backups in the configured stores. */
 final class BackupRoutes {
 
-    /** The only operation whose job may create its volume. */
+    /** An operation whose job may create its volume. */
     static final String RESTORE = "restoreBackup";
 
     private static final String ALL = "/v1/backup-stores/{store}/volumes/{volume}/backups";
@@ -141,6 +141,9 @@ final class BackupRoutes {
             @JsonPropertyDescription(
                             "Replaces the content of an existing volume, which is kept in a snapshot.")
                     Optional<Boolean> overwrite,
+            @JsonPropertyDescription(
+                            "Ends the job as soon as the new volume can be used. A runner copies its data in the background.")
+                    Optional<Boolean> instant,
             Optional<Policy> policy) {}
 
     private final ApiSettings settings;
@@ -498,9 +501,13 @@ final class BackupRoutes {
         VolumePolicy _ =
                 given.applyTo(
                         VolumeSettings.DEFAULT_POLICY); // refuses an invalid one before the job
-        return start(
-                call,
-                to,
+        boolean instant = wanted.instant.orElse(false);
+        if (instant && wanted.overwrite.orElse(false)) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "'instant' creates a new volume, so it cannot be combined with 'overwrite'");
+        }
+        BiFunction<RunningJob, Backups, JobResult> work =
                 (job, backups) -> {
                     Backup backup = backups.find(name.volume(), Optional.of(name.snapshot()));
                     BackupRestore restore =
@@ -515,10 +522,25 @@ final class BackupRoutes {
                                     job::warn);
                     Optional<WrappedKey> key = settings.newKey(backup.encrypted());
                     RestoreOptions options = RestoreOptions.of(caller(call), given, key);
+                    if (instant) {
+                        restore.instantly(to, job.id(), 0, options);
+                        return JobResult.overwritten(0, Optional.empty());
+                    }
                     Optional<String> kept =
                             new RepeatableRestore(job.cluster(), restore, job.rewriteRequest())
                                     .run(to, wanted.overwrite.orElse(false), options);
                     return JobResult.overwritten(backup.data(), kept);
-                });
+                };
+        // An instant restore copies nothing here, so it does not wait for the copies of other jobs.
+        return instant
+                ? jobs.start(
+                        call,
+                        to,
+                        job ->
+                                store.use(
+                                        job.cluster(),
+                                        job::warn,
+                                        backups -> work.apply(job, backups)))
+                : start(call, to, work);
     }
 }

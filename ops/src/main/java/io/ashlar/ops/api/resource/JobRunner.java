@@ -14,6 +14,7 @@ import io.ashlar.ops.backup.SharedStores;
 import io.ashlar.ops.work.Attempt;
 import io.ashlar.ops.work.Outcome;
 import java.time.Duration;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -114,7 +115,8 @@ public final class JobRunner implements AutoCloseable {
                             call.operationId(),
                             volume,
                             UUID.randomUUID(),
-                            call.operationId().equals(BackupRoutes.RESTORE));
+                            Set.of(BackupRoutes.RESTORE, SourceRoutes.IMPORT)
+                                    .contains(call.operationId()));
             long requestedAt = System.nanoTime();
             Answer.Operations answer = call.cluster().submit(command, Answer.Operations.class);
             OperationRow row = answer.operations().getFirst();

@@ -30,6 +30,7 @@ public final class Routes {
         routes.put("publications", PublicationRoutes.routes());
         routes.put("hosts", HostKeyRoutes.routes());
         routes.put("backups", new BackupRoutes(settings, jobs).routes());
+        routes.put("sources", new SourceRoutes(settings, jobs).routes());
         routes.put("rewrites", new RewriteRoutes(settings, jobs).routes());
         routes.put("schedules", new ScheduleRoutes(settings, jobs).routes());
         routes.put("selectors", new SelectorRoutes(settings, jobs).routes());

@@ -49,11 +49,15 @@ export const unschedule = ({ id, volumes, store }, stores) => ({
 export const restore = (backup) => ({
   label: 'Restore',
   title: `Restore ${fullName(backup)}`,
-  fields: [nameField('New volume', `${backup.volume}-restored`), { name: 'mirrors', label: 'Mirrors', type: 'number', min: 1, max: 8, value: 3 }],
-  steps: ({ name, mirrors }) => [{
+  fields: [
+    nameField('New volume', `${backup.volume}-restored`),
+    { name: 'mirrors', label: 'Mirrors', type: 'number', min: 1, max: 8, value: 3 },
+    { name: 'instant', label: 'Usable at once, while a runner copies the data', type: 'checkbox' },
+  ],
+  steps: ({ name, mirrors, instant }) => [{
     target: `${target(backup)}/restore`,
-    body: { to: name, policy: { mirrors: Number(mirrors) } },
-    command: ['backup', 'restore', fullName(backup), '--to', name, '--mirrors', mirrors, storeOptions(backup.stores, backup.store)],
+    body: { to: name, policy: { mirrors: Number(mirrors) }, ...(instant && { instant: true }) },
+    command: ['backup', 'restore', fullName(backup), '--to', name, '--mirrors', mirrors, instant ? ['--instant'] : [], storeOptions(backup.stores, backup.store)],
   }],
 });
 

@@ -29,6 +29,23 @@ export const create = () => ({
   go: ({ name }) => `volume/${name}`,
 });
 
+export const importLive = () => ({
+  label: 'Import volume',
+  title: 'Import a volume from an NBD export',
+  role: 'admin',
+  note: 'The volume is usable at once. The export is only read, and must not change until the copy has ended.',
+  fields: [
+    nameField('Name', token.prefix),
+    { name: 'address', label: 'NBD address', placeholder: 'nbd://host/export' },
+    { name: 'mirrors', label: 'Mirrors', type: 'number', min: 1, max: 8, value: 3 },
+  ],
+  steps: ({ name, address, mirrors }) => [{
+    target: 'live-imports',
+    body: { name, address, policy: { mirrors: Number(mirrors) } },
+    command: ['volume', 'import', name || 'NAME', address || 'ADDRESS', '--live', '--mirrors', mirrors],
+  }],
+});
+
 /** Has a field for each setting that the API describes, and sends those that the user changes. */
 export const configure = (volume, settings) => ({
   label: 'Settings',

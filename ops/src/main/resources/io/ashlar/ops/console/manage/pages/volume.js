@@ -70,6 +70,7 @@ function summary(found, space, replication) {
   const [parent, parentSnapshot] = found.parent?.split('@') ?? [];
   return facts({
     State: stateOf(found),
+    ...(found.condition.source && { 'Depends on': found.condition.source }),
     Mirrors: mirrorsOf(found),
     Size: bytes(found.size),
     Data: size(space.dataBytes),

@@ -4,7 +4,7 @@ import { ratesOf } from '../../rates.js';
 import { bytes, latency, past } from '../../words.js';
 import * as backup from '../actions/backups.js';
 import * as snapshot from '../actions/snapshots.js';
-import { create, label, purge, remove, undelete } from '../actions/volumes.js';
+import { create, importLive, label, purge, remove, undelete } from '../actions/volumes.js';
 import { PAGE, all, costly, get, may, token } from '../api.js';
 import { anonymous } from '../session.js';
 import { asOf, buttons, choice, filter, list, pager, section, size, time, volumeLink } from '../widgets.js';
@@ -68,7 +68,7 @@ export async function volumes({ query: { search, health, sort, cursor, deletedCu
       actions: chosen.length
         ? [element('span', {}, `${chosen.length} selected`),
           buttons(snapshot.take(names), backup.create(names, stores), backup.schedule(names, stores), label(names), remove(chosen))]
-        : buttons(create()),
+        : buttons(importLive(), create()),
       above: element('div.buttons', {},
         filter('search', 'Search names and labels'), choice('health', 'Any state', ['', 'healthy', 'degraded', 'unavailable']), asOf(page)),
       below: [list(page.items, [
