@@ -178,7 +178,15 @@ public final class Claims {
                         .with(StorageClass.settings(wanted.parameters(), wanted.mutable()))
                         .only(setting -> setting != VolumeSetting.DELETE_PROTECTION);
         restores.restore(
-                new Restores.Request(volume, claim, source, from, size, settings, encrypted));
+                new Restores.Request(
+                        volume,
+                        claim,
+                        source,
+                        from,
+                        size,
+                        settings,
+                        encrypted,
+                        StorageClass.restoresInstantly(wanted.parameters())));
     }
 
     /** Stops the restore of a volume that is to be deleted. */

@@ -60,6 +60,7 @@ public final class Restores implements AutoCloseable {
      *
      * @param settings those of the class, with a complete policy
      * @param encrypted whether to encrypt the volume even if the saved one was not
+     * @param instant whether the volume is complete as soon as a runner serves its backup
      */
     record Request(
             String volume,
@@ -68,7 +69,8 @@ public final class Restores implements AutoCloseable {
             BackupStoreAccess store,
             long sizeBytes,
             VolumeSettings settings,
-            boolean encrypted) {}
+            boolean encrypted,
+            boolean instant) {}
 
     private record Started(Request request, Restore work, Attempt<String> attempt) {}
 
@@ -287,7 +289,7 @@ public final class Restores implements AutoCloseable {
                 return withPermit(lookups, this::releaseHold);
             }
             Backup backup = withPermit(lookups, this::lookUp);
-            return withPermit(copies, () -> copy(backup));
+            return withPermit(request.instant() ? lookups : copies, () -> copy(backup));
         }
 
         @Override
@@ -384,11 +386,16 @@ public final class Restores implements AutoCloseable {
                                                 () -> this,
                                                 LOG::warn,
                                                 LOG::error);
-                                new RepeatableRestore(
-                                                cluster.access(),
-                                                restore,
-                                                RewriteRequest.ofJob(id(volume), Instant.now()))
-                                        .create(volume, request.sizeBytes(), options);
+                                if (request.instant()) {
+                                    restore.instantly(
+                                            volume, id(volume), request.sizeBytes(), options);
+                                } else {
+                                    new RepeatableRestore(
+                                                    cluster.access(),
+                                                    restore,
+                                                    RewriteRequest.ofJob(id(volume), Instant.now()))
+                                            .create(volume, request.sizeBytes(), options);
+                                }
                                 return volume;
                             });
             LOG.info("restored volume '{}'", volume);

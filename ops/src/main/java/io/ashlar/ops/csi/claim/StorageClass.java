@@ -19,12 +19,13 @@ import java.util.stream.Stream;
 public final class StorageClass {
 
     private static final String ENCRYPTED = "encrypted";
+    private static final String INSTANT_RESTORE = "instantRestore";
     private static final Set<String> MUTABLE =
             Stream.of(VolumeSetting.values())
                     .map(VolumeSetting::parameter)
                     .collect(Collectors.toUnmodifiableSet());
     private static final Set<String> PARAMETERS =
-            Stream.of(MUTABLE, Set.of(ENCRYPTED), ClassSchedules.PARAMETERS)
+            Stream.of(MUTABLE, Set.of(ENCRYPTED, INSTANT_RESTORE), ClassSchedules.PARAMETERS)
                     .flatMap(Set::stream)
                     .collect(Collectors.toUnmodifiableSet());
 
@@ -43,6 +44,7 @@ public final class StorageClass {
                     "parameter 'encrypted' cannot be changed; set it in the storage class");
         }
         Requests.known(mutable.keySet(), MUTABLE);
+        boolean _ = restoresInstantly(parameters);
         Map<String, String> all = new HashMap<>(parameters);
         all.putAll(mutable);
         VolumeSettings settings =
@@ -66,10 +68,19 @@ public final class StorageClass {
     }
 
     public static boolean encrypted(Map<String, String> parameters) {
-        String value = parameters.getOrDefault(ENCRYPTED, "false");
+        return flag(parameters, ENCRYPTED);
+    }
+
+    /** Whether a restored claim is bound before its data is copied. */
+    static boolean restoresInstantly(Map<String, String> parameters) {
+        return flag(parameters, INSTANT_RESTORE);
+    }
+
+    private static boolean flag(Map<String, String> parameters, String name) {
+        String value = parameters.getOrDefault(name, "false");
         if (!value.equals("true") && !value.equals("false")) {
             throw Requests.invalid(
-                    "parameters: 'encrypted' is '%s'; it must be true or false".formatted(value));
+                    "parameters: '%s' is '%s'; it must be true or false".formatted(name, value));
         }
         return value.equals("true");
     }
