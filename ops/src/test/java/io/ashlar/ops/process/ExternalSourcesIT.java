@@ -1,0 +1,269 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.ops.attach.BulkClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows protect/instant-restore.md and use/live-import.md, with TLS, and interrupts their copies.
+ */
+@Tag("long")
+class ExternalSourcesIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final int MIB = 1 << 20;
+
+    /** Clients use the end of an image, which a slow copy reaches after minutes. */
+    private static final int END = 192 * MIB;
+
+    private static final int SIZE = END + 24 * MIB + 512;
+    private static final String SECRET = "a line that only the source has\n";
+
+    @TempDir static Path shared;
+    @TempDir Path scratch;
+
+    private static LocalCluster cluster;
+    private static Program runner;
+    private static Path master;
+
+    @BeforeAll
+    static void start() throws IOException {
+        master = TestFiles.writeKey(shared.resolve("master.keys"), "2026 " + "ab".repeat(32));
+        cluster =
+                LocalCluster.start(
+                        "sources",
+                        "--device-bytes=" + 1024 * MIB,
+                        "--server-option=--master-key=" + master);
+        Path ready = shared.resolve("ready");
+        runner = cluster.daemon("runner", "--name", "r1", "--ready-file", ready.toString());
+        Await.until("the runner is registered", LIMIT, () -> Files.exists(ready));
+        cluster.awaitMasterKeys(master, LIMIT);
+    }
+
+    @AfterAll
+    static void stop() {
+        try (LocalCluster _ = cluster) {
+            runner.close();
+        }
+    }
+
+    /** Returns an image with random data, text, zeros and a partial last block. */
+    private static byte[] image() {
+        byte[] image = new byte[SIZE];
+        new Random(1).nextBytes(image);
+        Arrays.fill(image, 8 * MIB, 20 * MIB, (byte) 0);
+        byte[] text = SECRET.repeat(4096).getBytes(StandardCharsets.US_ASCII);
+        System.arraycopy(text, 0, image, END + 6 * MIB, text.length);
+        return image;
+    }
+
+    /** Makes the copies take minutes, or lets them run. */
+    private static void slowCopies(boolean slow) {
+        cluster.ashlar("settings", "--copy-budget", slow ? "1MiB" : "0");
+    }
+
+    private static JsonNode source(String volume) {
+        return cluster.ashlarJson("source", "list", "-o", "json")
+                .get("sources")
+                .valueStream()
+                .filter(one -> one.get("volume").asText().equals(volume))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void change(String volume, byte[] model) {
+        byte[] data = "written by a client".getBytes(StandardCharsets.US_ASCII);
+        try (BulkClient client = cluster.attach("server-2", volume)) {
+            client.write(END + 16 * MIB + 100, data, 0, data.length);
+            client.zero(END + 17 * MIB, MIB + 4096);
+            client.flush();
+        }
+        System.arraycopy(data, 0, model, END + 16 * MIB + 100, data.length);
+        Arrays.fill(model, END + 17 * MIB, END + 18 * MIB + 4096, (byte) 0);
+    }
+
+    private static void assertContent(String volume, byte[] model, int from, int to) {
+        try (BulkClient client = cluster.attach("server-3", volume)) {
+            for (int at = from; at < to; at += 4 * MIB) {
+                int end = Math.min(to, at + 4 * MIB);
+                assertArrayEquals(
+                        Arrays.copyOfRange(model, at, end), client.read(at, end - at), "at " + at);
+            }
+        }
+    }
+
+    private static void assertMentions(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    @Test
+    void aRestoreIsUsableAtOnceAndSurvivesItsRunnerAndItsCoordinator() throws Exception {
+        byte[] model = image();
+        Path store = Files.createDirectory(scratch.resolve("store"));
+        cluster.ashlar(
+                "store",
+                "add",
+                "main",
+                store.toString(),
+                "--save-kit",
+                scratch.resolve("kit").toString());
+        cluster.createVolume("db", Integer.toString(SIZE));
+        cluster.ashlar(
+                "volume", "import", "db", Files.write(scratch.resolve("db.img"), model).toString());
+        cluster.ashlar("volume", "label", "db", "tier=gold");
+        cluster.ashlar("backup", "create", "db");
+        cluster.ashlar("volume", "delete", "db", "--yes", "--purge");
+        assertMentions(
+                "no backup", cluster.ashlarFails("backup", "restore", "db@missing", "--instant"));
+
+        slowCopies(true);
+        cluster.ashlar("backup", "restore-all", "--instant");
+        assertContent("db", model, END + 20 * MIB, SIZE);
+        change("db", model);
+        assertEquals("copying", source("db").get("state").asText());
+        assertMentions("instant restore of backup db@", cluster.ashlar("volume", "list"));
+        assertMentions("tier=gold", cluster.ashlar("volume", "show", "db"));
+        assertMentions("still copying", cluster.ashlarFails("snapshot", "create", "db@early"));
+        assertMentions("instant restore to volume 'db'", cluster.ashlar("backup", "list"));
+
+        runner.kill();
+        assertContent("db", model, END + 20 * MIB, SIZE); // what was fetched is stored
+        cluster.kill(cluster.volume("db").coordinator().orElseThrow());
+        Await.until(
+                "the missing runner is reported",
+                LIMIT,
+                () -> cluster.ashlar("volume", "list").contains("no runner serves it"));
+        cluster.startStopped();
+        runner = cluster.daemon("runner", "--name", "r2");
+        assertContent("db", model, END + 4 * MIB, END + 20 * MIB);
+
+        slowCopies(false);
+        cluster.ashlar("source", "wait", "db");
+        Await.until(
+                "the hold is released",
+                LIMIT,
+                () -> cluster.ashlarJson("source", "list", "-o", "json").get("sources").isEmpty());
+        assertFalse(cluster.ashlar("backup", "list").contains("instant restore"));
+        Files.move(store, scratch.resolve("gone"));
+        assertContent("db", model, 0, SIZE);
+        cluster.ashlar("snapshot", "create", "db@late");
+        assertMentions("volume db has copied its source", cluster.ashlar("events"));
+    }
+
+    @Test
+    void anImportWaitsForItsSourceAndRefusesAnotherOne() throws Exception {
+        byte[] model = image();
+        Path raw = Files.write(scratch.resolve("vm.img"), model);
+        Path disk = scratch.resolve("vm.qcow2");
+        Program.run(LIMIT, "qemu-img", "convert", "-O", "qcow2", raw.toString(), disk.toString());
+        Path socket = scratch.resolve("nbd.sock");
+        String address = "nbd+unix:///?socket=" + socket;
+        String[] start = {
+            "volume", "import", "vm", address, "--live", "--master-key", master.toString()
+        };
+        assertMentions("cannot open the NBD export", cluster.ashlarFails(start));
+        assertMentions("vm", cluster.ashlarFails("volume", "show", "vm"));
+
+        slowCopies(true);
+        try (QemuNbd _ = new QemuNbd(disk, "qcow2", socket)) {
+            cluster.ashlar(start);
+            assertContent("vm", model, END + 20 * MIB, SIZE);
+            change("vm", model);
+        }
+        byte[] other = image();
+        other[0]++;
+        try (QemuNbd _ = new QemuNbd(Files.write(raw, other), "raw", socket)) {
+            Await.until(
+                    "the change is found",
+                    LIMIT,
+                    () ->
+                            source("vm")
+                                    .path("failure")
+                                    .asText()
+                                    .contains("other content at offset 0"));
+            assertMentions(
+                    "volume 'vm' is unavailable",
+                    cluster.ashlar("explain", "vm") + cluster.ashlar("status"));
+        }
+        Path moved = scratch.resolve("moved.sock");
+        try (QemuNbd _ = new QemuNbd(disk, "qcow2", moved)) {
+            cluster.ashlar("source", "move", "vm", "nbd+unix:///?socket=" + moved);
+            slowCopies(false);
+            cluster.ashlar("source", "wait", "vm");
+        }
+        assertContent("vm", model, 0, SIZE);
+    }
+
+    @Test
+    void oneFileIsReadFromABackupWithoutACluster() throws Exception {
+        Program.requireRoot("it mounts a file system");
+        Path tree = Files.createDirectory(scratch.resolve("tree"));
+        Files.writeString(tree.resolve("app.conf"), SECRET);
+        Path disk = scratch.resolve("files.img");
+        Program.run(LIMIT, "mkfs.ext4", "-q", "-d", tree.toString(), disk.toString(), "64M");
+        String store = Files.createDirectory(scratch.resolve("store")).toString();
+        String key =
+                TestFiles.writeKey(scratch.resolve("key"), "0123456789abcdef".repeat(4)).toString();
+        cluster.createVolume("files", "64MiB");
+        cluster.ashlar("volume", "import", "files", disk.toString());
+        cluster.ashlar("backup", "create", "files", "--store", store, "--key", key);
+
+        Path socket = scratch.resolve("my backup.sock");
+        try (Program server =
+                Program.start(
+                        List.of(
+                                "bin/ashlar",
+                                "backup",
+                                "serve",
+                                "files",
+                                "--store",
+                                store,
+                                "--key",
+                                key,
+                                "--socket",
+                                socket.toString()))) {
+            String uri =
+                    server.awaitMatch("it serves", LIMIT, Pattern.compile("read-only at (\\S+)\n"));
+            assertMentions(
+                    "an NBD export",
+                    cluster.ashlar("backup", "list", "--store", store, "--key", key));
+            Program.run(LIMIT, "nbdinfo", "--is", "read-only", uri);
+            Program.run(
+                    LIMIT, "qemu-img", "compare", "-f", "raw", "-F", "raw", disk.toString(), uri);
+            String script =
+                    """
+                    cd "$1"; mkdir image files
+                    nbdfuse --pidfile mounted image/db "$2" &
+                    trap 'umount files; umount image; wait' EXIT
+                    until [ -e mounted ]; do kill -0 $!; sleep 0.1; done
+                    mount -o ro,norecovery image/db files
+                    cp files/app.conf .
+                    """;
+            Program.run(LIMIT, "bash", "-ec", script, "-", scratch.toString(), uri);
+            assertEquals(SECRET, Files.readString(scratch.resolve("app.conf")));
+            server.terminate();
+            server.end(LIMIT);
+        }
+        assertFalse(Files.exists(socket));
+        assertFalse(
+                cluster.ashlar("backup", "list", "--store", store, "--key", key)
+                        .contains("an NBD export"));
+    }
+}
