@@ -1,6 +1,7 @@
 package io.ashlar.ops.process;
 
 import static io.ashlar.ops.process.FilledCluster.LIMIT;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.replication.ReplicationGroups;
@@ -17,7 +18,10 @@ enum CopyOperation {
     RESTORE_DELETED,
     RESTORE_IN_PLACE,
     RESTORE_WITHOUT_ROOM,
+    RESTORE_INSTANTLY,
+    RESTORE_INSTANTLY_WITHOUT_ROOM,
     IMPORT,
+    IMPORT_LIVE,
     IMPORT_WITHOUT_ROOM,
     REVERT,
     REVERT_WITHOUT_ROOM,
@@ -37,9 +41,13 @@ enum CopyOperation {
     /** Returns the commands that this operation tests. */
     List<String> commands() {
         return switch (this) {
-            case RESTORE_DELETED, RESTORE_IN_PLACE, RESTORE_WITHOUT_ROOM ->
+            case RESTORE_DELETED,
+                    RESTORE_IN_PLACE,
+                    RESTORE_WITHOUT_ROOM,
+                    RESTORE_INSTANTLY,
+                    RESTORE_INSTANTLY_WITHOUT_ROOM ->
                     List.of("backup restore");
-            case IMPORT, IMPORT_WITHOUT_ROOM -> List.of("volume import");
+            case IMPORT, IMPORT_LIVE, IMPORT_WITHOUT_ROOM -> List.of("volume import");
             case REVERT, REVERT_WITHOUT_ROOM -> List.of("snapshot revert");
             case FINISH -> List.of("rewrite finish");
             case UNDO -> List.of("rewrite undo");
@@ -59,7 +67,10 @@ enum CopyOperation {
             case RESTORE_DELETED -> restoreDeleted(site);
             case RESTORE_IN_PLACE -> restoreInPlace(site);
             case RESTORE_WITHOUT_ROOM -> site.assertRefused(OVERWRITE + site.store());
+            case RESTORE_INSTANTLY -> restoreInstantly(site);
+            case RESTORE_INSTANTLY_WITHOUT_ROOM -> restoreInstantlyWithoutRoom(site);
             case IMPORT -> importImages(site);
+            case IMPORT_LIVE -> importLive(site);
             case IMPORT_WITHOUT_ROOM ->
                     site.assertRefused("volume import db --force " + site.image(site.end(), 0));
             case REVERT -> revert(site);
@@ -85,6 +96,34 @@ enum CopyOperation {
     private static void restoreInPlace(FilledCluster site) {
         site.discardLast(1);
         site.run(OVERWRITE + " --no-snapshot" + site.store());
+    }
+
+    private static void restoreInstantly(FilledCluster site) {
+        site.delete("db");
+        site.run("backup restore db --instant --mirrors 1" + site.store() + site.masterKey());
+        site.run("source wait db");
+    }
+
+    /** One of the mirrors would lie beside that of "db". */
+    private static void restoreInstantlyWithoutRoom(FilledCluster site) {
+        String line =
+                "backup restore db --to copy --instant --mirrors "
+                        + site.servers().size()
+                        + site.store()
+                        + site.masterKey();
+        String said = site.cluster().ashlarFails(line.split(" ", -1));
+        assertTrue(said.contains("there is no room"), said);
+        site.cluster().ashlarFails("volume", "show", "copy");
+    }
+
+    private static void importLive(FilledCluster site) throws IOException {
+        try (QemuNbd export =
+                new QemuNbd(site.image(site.end(), site.start()), "raw", site.file("nbd.sock"))) {
+            site.delete("db");
+            site.run(
+                    "volume import db --live --mirrors 1 " + export.address() + site.dataOptions());
+            site.run("source wait db");
+        }
     }
 
     private static void importImages(FilledCluster site) throws IOException {

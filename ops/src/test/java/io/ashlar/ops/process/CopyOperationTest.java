@@ -19,10 +19,11 @@ class CopyOperationTest {
                     "volume (publish|reconnect|rekey|rename|show|unpublish)",
                     "volume (protect|purge|unprotect)",
                     "snapshot (create|delete|diff|label|list|mark|schedule|schedules|unschedule)",
-                    "backup (claims|create|delete|list|prune|release|repair|tables|verify)",
+                    "backup (claims|create|delete|list|prune|release|repair|serve|tables|verify)",
                     "backup (schedule|schedules|unschedule|run)",
                     "replication (delete|demote|list|show)",
                     "rewrite (abandon|list)",
+                    "source (abandon|list|wait)",
                     "server (list|remove|undrain|maintenance .*)",
                     "device (adopt|describe|export|grow|inspect|remove|replace|undrain|verify)",
                     "(remote|hold|job|notify|token|metadata|config|store|host-key|cluster) .*",
@@ -36,6 +37,7 @@ class CopyOperationTest {
             List.of(
                     "replication (add|promote|rejoin|set)",
                     "device set-class|settings",
+                    "source (move|skip-unreadable)",
                     "backup restore-all|join|machine remove",
                     "api|csi|runner");
 

@@ -93,6 +93,11 @@ final class FilledCluster implements AutoCloseable {
         return data == SpaceData.ENCRYPTED ? " --master-key " + file("master.keys") : "";
     }
 
+    /** The options that make a new volume encrypted or compressed like "db". */
+    String dataOptions() {
+        return masterKey() + (data.compressed() ? " --compression zstd" : "");
+    }
+
     String run(String line) {
         return cluster.ashlar(line.split(" ", -1));
     }
@@ -117,12 +122,7 @@ final class FilledCluster implements AutoCloseable {
     void fill(SpaceData kind) throws IOException {
         data = kind;
         mebibytes = filling(kind);
-        run(
-                "volume create db --mirrors 1 --size "
-                        + end()
-                        + "MiB"
-                        + masterKey()
-                        + (kind.compressed() ? " --compression zstd" : ""));
+        run("volume create db --mirrors 1 --size " + end() + "MiB" + dataOptions());
         write(start(), end());
         Files.createDirectory(file("store-" + kind));
         run("backup create db" + store());

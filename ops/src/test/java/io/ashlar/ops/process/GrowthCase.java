@@ -66,6 +66,12 @@ record GrowthCase(Shape shape, InProcessSite main, InProcessSite second) {
         Program.run(InProcessSite.LIMIT, "nbdinfo", "--map", uri());
     }
 
+    /** Imports a snapshot through its NBD export, and waits for the copy. */
+    void importLive() {
+        main.run("volume import live " + uri() + "@new --live --mirrors 1");
+        main.run("source wait live");
+    }
+
     private String uri() {
         return "nbd://" + main.nbd() + "/db";
     }

@@ -104,6 +104,7 @@ final class GrowthSteps {
                         "backup schedules",
                         "hold list db",
                         "rewrite list",
+                        "source list",
                         "server list",
                         "status",
                         "explain db",
@@ -133,6 +134,9 @@ final class GrowthSteps {
     private static List<Step> rewrites() {
         return List.of(
                 command("volume export db DIR/image"),
+                new Step("volume import live ADDRESS --live", GrowthCase::importLive)
+                        .verifying("live"),
+                delete("live"),
                 new Step("(discard everything after a snapshot)", GrowthCase::discard),
                 command("volume import db DIR/image --force").verifying("db"),
                 command("snapshot revert db@new --yes --force"),
@@ -152,6 +156,9 @@ final class GrowthSteps {
                 command("backup repair db"),
                 command("backup restore db@new --to restored").verifying("restored"),
                 delete("restored"),
+                command("backup restore db@new --to instant --instant").verifying("instant"),
+                command("source wait instant"),
+                delete("instant"),
                 command("backup restore db@new --to-file DIR/restored"),
                 command("backup restore db@new --overwrite --force").verifying("db"),
                 command("backup delete db@s0 --yes"),

@@ -26,11 +26,13 @@ class GrowthTest {
                     "device (drain|undrain|set-class)|server maintenance .*|cluster .*",
                     "backup (claims|restore-all)|replication add|rewrite abandon",
                     "attach|detach|mount|unmount|bench|api|csi|runner|console|top|doctor",
-                    "support-bundle");
+                    "support-bundle|backup serve");
 
     /** The commands that need a damaged cluster or an encrypted volume. */
     private static final List<String> NOT_MEASURED =
-            List.of("volume (override|rekey)|resume|metadata (import|rebuild)");
+            List.of(
+                    "volume (override|rekey)|resume|metadata (import|rebuild)",
+                    "source (abandon|move|skip-unreadable)");
 
     private static final List<String> STEPS =
             GrowthSteps.all().stream().map(GrowthSteps.Step::name).toList();
