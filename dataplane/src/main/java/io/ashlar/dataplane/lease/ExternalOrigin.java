@@ -54,6 +54,7 @@ final class ExternalOrigin implements OriginSource {
     private int inFlight;
     private long retriesAt;
     private boolean closed;
+    private boolean checked;
 
     /** When the background copy sent the request for which it waits. */
     private OptionalLong copyWaitsSince = OptionalLong.empty();
@@ -156,6 +157,27 @@ final class ExternalOrigin implements OriginSource {
                 reply);
     }
 
+    /**
+     * Runs an action once the runner has confirmed that the source is unchanged at the end of the
+     * copy.
+     */
+    void afterLastCheck(Runnable action) {
+        if (checked) {
+            action.run();
+            return;
+        }
+        submit(
+                new SourceRequest(SourceRequest.Kind.CHECK, 0, 1),
+                _ -> {
+                    checked = true;
+                    action.run();
+                },
+                Reply.of(
+                        _ -> {},
+                        (_, _) -> action.run())); // only a backup reports damage, and it cannot
+        // change
+    }
+
     private void submit(SourceRequest request, Consumer<SourceReply> done, Reply<?> reply) {
         waiting.add(new Pending(request, done, reply));
         sendWaiting();
@@ -200,7 +222,9 @@ final class ExternalOrigin implements OriginSource {
 
     /** Whether a reply has what was requested, and was not damaged on its way. */
     private static boolean answers(SourceRequest request, SourceReply answer) {
-        boolean status = request.kind() == SourceRequest.Kind.STATUS;
+        boolean status =
+                request.kind() == SourceRequest.Kind.STATUS
+                        || request.kind() == SourceRequest.Kind.CHECK;
         return switch (answer) {
             case SourceReply.Data(long first, Payload blocks) ->
                     !status

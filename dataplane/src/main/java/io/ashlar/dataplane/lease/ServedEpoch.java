@@ -515,6 +515,11 @@ public final class ServedEpoch {
             return;
         }
         reportingCopy = true;
+        external.ifPresentOrElse(
+                origin -> origin.afterLastCheck(this::reportCopy), this::reportCopy);
+    }
+
+    private void reportCopy() {
         submit(
                 new Command.OriginCopied(volume(), number()),
                 answer -> {

@@ -31,7 +31,11 @@ public record SourceRequest(Kind kind, long first, int count) {
         /** A read of the background copy, which proceeds in ascending order. */
         COPY(2),
         /** A block status query. The reply may have fewer blocks. */
-        STATUS(3);
+        STATUS(3),
+        /**
+         * Like {@link #STATUS}, but answered only after a check that the source has not changed.
+         */
+        CHECK(4);
 
         private final int number;
 

@@ -11,6 +11,9 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.crypt.VolumeKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.journal.BlockRuns;
+import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.source.SourceConnection;
 import io.ashlar.dataplane.source.SourceReply;
 import io.ashlar.dataplane.source.SourceRequest;
@@ -75,6 +78,21 @@ class ExternalOriginTest implements SourceConnection {
 
         assertEquals(List.of(new BlockRange(256, 58)), stored);
         assertEquals(List.of(Payload.zeros(1)), answers);
+    }
+
+    @Test
+    void theCopyEndsOnlyAfterTheSourceHasPassedItsLastCheck() {
+        List<String> ends = new ArrayList<>();
+        origin.connected(this);
+        origin.afterLastCheck(() -> ends.add("first"));
+        sent.remove()
+                .accept(new SourceReply.Failed(ErrorCode.UNAVAILABLE, "the connection has ended"));
+        assertEquals(List.of(), ends);
+
+        origin.connected(this);
+        sent.remove().accept(new SourceReply.Status(BlockRuns.of(PageImage.DATA, 1)));
+        origin.afterLastCheck(() -> ends.add("again"));
+        assertEquals(List.of("first", "again"), ends);
     }
 
     @Test

@@ -1,12 +1,11 @@
 package io.ashlar.ops.runner;
 
-import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
-import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.nbd.protocol.SourceOffer;
 import io.ashlar.dataplane.source.SourceReply;
 import io.ashlar.dataplane.source.SourceRequest;
@@ -39,7 +38,6 @@ final class SourceJob implements SourceSession.Job {
 
     private static final Duration CONNECT_INTERVAL = Duration.ofMillis(200);
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
-    private static final Duration LAST_CHECK_AGE = Duration.ofSeconds(2);
 
     /** What the jobs of one runner share. {@code wake} requests a report at once. */
     record Context(
@@ -186,10 +184,10 @@ final class SourceJob implements SourceSession.Job {
                 };
         try {
             switch (next.request().kind()) {
-                case PING -> checkUnless(source, CHECK_INTERVAL);
+                case PING -> checkIfDue(source);
                 case READ -> share.forClient(next.request().count(), answer);
                 case COPY -> share.forCopy(answer);
-                case STATUS -> answer.run();
+                case STATUS, CHECK -> answer.run();
             }
         } catch (InterruptedException | RuntimeException | OutOfMemoryError e) {
             if (link.filter(from::equals).isPresent()) {
@@ -203,13 +201,12 @@ final class SourceJob implements SourceSession.Job {
     private static StorageException asFailure(Throwable cause) {
         return cause instanceof StorageException failure
                 ? failure
-                : new StorageException(ErrorCode.UNAVAILABLE, cause.toString(), cause);
+                : new StorageException(ErrorCode.UNAVAILABLE, Reason.of(cause), cause);
     }
 
-    /** Checks that the source has not changed, unless that was begun within this time. */
-    private void checkUnless(OpenSource source, Duration recent) {
+    private void checkIfDue(OpenSource source) {
         long now = System.nanoTime();
-        if (now - checkedAt > recent.toNanos()) {
+        if (now - checkedAt > CHECK_INTERVAL.toNanos()) {
             checkedAt = now;
             source.check(activity.progress().samples());
         }
@@ -239,25 +236,18 @@ final class SourceJob implements SourceSession.Job {
         SourceImage image = source.image();
         if (kind == SourceRequest.Kind.READ) {
             SourceImage.Range range = image.read(first, count);
-            activity.read(range.first(), range.blocks());
+            activity.read();
             return new SourceReply.Data(range.first(), range.blocks());
         }
         if (kind == SourceRequest.Kind.COPY) {
             Payload blocks = image.readInOrder(first, count);
-            checkAtEnd(source, first + count);
             activity.copied(first, blocks);
             return new SourceReply.Data(first, blocks);
         }
-        BlockRuns runs = image.status(first, count);
-        checkAtEnd(source, first + runs.blocks());
-        return new SourceReply.Status(runs);
-    }
-
-    /** The copy may end with an answer that reaches the end of the source. */
-    private void checkAtEnd(OpenSource source, long endBlock) {
-        if (endBlock >= Blocks.covering(source.image().bytes())) {
-            checkUnless(source, LAST_CHECK_AGE);
+        if (kind == SourceRequest.Kind.CHECK) {
+            source.check(activity.progress().samples());
         }
+        return new SourceReply.Status(image.status(first, count));
     }
 
     @Override
