@@ -58,8 +58,8 @@ public record SourceRow(
     }
 
     /**
-     * Returns the data of an extent that has yet to be fetched. It includes what clients have
-     * overwritten ahead of the copy.
+     * Returns the data of an extent that has yet to be fetched. It includes what clients have read
+     * or overwritten ahead of the copy.
      */
     public long remainingBytes(int extent) {
         if (extent < progress.extent() || extent >= dataBytes.size()) {

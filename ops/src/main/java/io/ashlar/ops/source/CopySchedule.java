@@ -60,6 +60,7 @@ public final class CopySchedule {
     @Internal
     public final class Share implements AutoCloseable {
         private final Semaphore ownMemory = new Semaphore(MEMORY_BYTES / 4, true);
+        private final Semaphore extraRead = new Semaphore(1);
         private boolean fetching;
         private boolean held;
         private boolean closed;
@@ -69,18 +70,34 @@ public final class CopySchedule {
         /**
          * Runs a read of this many blocks for which a client waits, once there is memory for it.
          */
-        public void forClient(int blocks, Runnable read) {
+        public void forClient(int blocks, Runnable read) throws InterruptedException {
             int bytes = COPIES_IN_MEMORY * (blocks + EXTRA_BLOCKS) * Blocks.SIZE;
-            ownMemory.acquireUninterruptibly(bytes);
-            memory.acquireUninterruptibly(bytes);
-            countClientReads(1);
+            ownMemory.acquire(bytes);
             try {
-                read.run();
+                Runnable release = acquireMemory(bytes);
+                countClientReads(1);
+                try {
+                    read.run();
+                } finally {
+                    countClientReads(-1);
+                    release.run();
+                }
             } finally {
-                countClientReads(-1);
-                memory.release(bytes);
                 ownMemory.release(bytes);
             }
+        }
+
+        /**
+         * Sources that hang may hold all memory, so each can have one read beyond it. Returns the
+         * action that frees it.
+         */
+        private Runnable acquireMemory(int bytes) throws InterruptedException {
+            while (!memory.tryAcquire(bytes, LONGEST_YIELD.toNanos(), TimeUnit.NANOSECONDS)) {
+                if (extraRead.tryAcquire()) {
+                    return extraRead::release;
+                }
+            }
+            return () -> memory.release(bytes);
         }
 
         /** Runs a read of the background copy in its turn. */

@@ -94,13 +94,19 @@ public final class SourceActivity {
         activeAt = clock.getAsLong();
     }
 
-    /** Records blocks that were fetched for a client. */
-    public synchronized void read(long first, Payload blocks) {
-        var _ = count(first << Blocks.SHIFT, blocks);
+    /**
+     * Records a client's read. Its blocks do not count as copied, because they may be fetched
+     * twice, or not be stored.
+     */
+    public synchronized void read() {
+        if (connected) {
+            recovered();
+        }
     }
 
     /** Records blocks of the background copy. */
     public synchronized void copied(long first, Payload blocks) {
+        read();
         long offset = first << Blocks.SHIFT;
         copiedSinceSample += count(offset, blocks);
         position = Math.max(position, offset + blocks.bytes().length);
@@ -115,9 +121,6 @@ public final class SourceActivity {
 
     /** Counts and returns the bytes of data, unless the copy has passed them before. */
     private long count(long offset, Payload blocks) {
-        if (connected) {
-            recovered();
-        }
         int index = (int) (offset / extentBytes);
         if (offset < position || index >= fetched.length) {
             return 0;

@@ -2,7 +2,6 @@ package io.ashlar.ops.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.RewriteSource;
@@ -39,16 +38,16 @@ class SourceActivityTest {
     }
 
     @Test
-    void theReservationFallsByWhatClientsAndTheCopyFetchButNotForARepetition() {
-        activity.read(3 * Blocks.PER_PAGE, page());
+    void theReservationFallsByWhatTheCopyFetchesButNotForARepetition() {
         activity.copied(0, page());
         activity.copied(0, page());
-        activity.read(0, page());
+        activity.read();
 
         SourceRow reported = row.with(activity.progress());
         assertEquals(
-                List.of(MIB, MIB), List.of(reported.remainingBytes(0), reported.remainingBytes(1)));
-        assertEquals(50, reported.percent());
+                List.of(MIB, 2 * MIB),
+                List.of(reported.remainingBytes(0), reported.remainingBytes(1)));
+        assertEquals(25, reported.percent());
         assertEquals(
                 List.of(0L),
                 reported.progress().samples().stream().map(SourceProgress.Sample::block).toList());
@@ -64,7 +63,7 @@ class SourceActivityTest {
         activity.failed("denied");
         activity.connected();
         assertEquals("denied", activity.progress().failure());
-        activity.read(0, page());
+        activity.read();
         assertEquals("", activity.progress().failure());
     }
 
