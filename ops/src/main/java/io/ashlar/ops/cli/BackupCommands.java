@@ -295,7 +295,7 @@ final class BackupCommands {
                                     err::println);
                     if (instant) {
                         String volume = to.orElse(backup.volume());
-                        restore.instantly(volume, UUID.randomUUID(), 0, options);
+                        restore.instantly(volume, Optional.empty(), 0, options);
                         return SourceStartReport.since(
                                 startNanos, volume, backup.volume() + "@" + backup.name());
                     }
@@ -358,7 +358,7 @@ final class BackupCommands {
                                     VolumeCreation.newKey(
                                             masterKey.filter(_ -> backup.encrypted())));
                     if (instant) {
-                        one.instantly(backup.volume(), UUID.randomUUID(), 0, options);
+                        one.instantly(backup.volume(), Optional.empty(), 0, options);
                     } else {
                         one.toVolume(
                                 backup.volume(), RewriteRequest.once(), Optional.empty(), options);

@@ -23,11 +23,17 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.SourceProgress;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StalledCopy;
 import io.ashlar.metadata.model.UnreadableRange;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.source.VolumeSources;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.SampleRewrites;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +74,38 @@ class VolumeRemediesTest extends Remedies {
                 .perform(RESTART, site::start)
                 .assertGone();
         assertHealthy();
+    }
+
+    @Test
+    @Covers(faults = {VolumeFault.Kind.NO_SOURCE, VolumeFault.Kind.SOURCE})
+    void aVolumeDependsOnItsSourceAndARunnerUntilItIsAbandoned() {
+        UUID id = new UUID(1, 1);
+        site.coordinator.paused = true;
+        site.submit(new Command.RegisterRunner(1, "runner"));
+        site.submit(
+                new Command.CreateFromSource(
+                        new Command.CreateVolume(id, "vm", GIB, 0, new VolumePolicy(2, 1)),
+                        id,
+                        new RewriteSource(
+                                RewriteSource.Kind.IMPORT, "nbd://host", "", GIB, "", "", false),
+                        List.of(GIB),
+                        List.of(GIB),
+                        SourceProgress.initial(List.of())));
+        Advice waiting = finding("explain vm", "no runner serves it");
+        assertContains(ashlar(waiting.command("source list")), "waiting");
+
+        VolumeId vm = VolumeSources.list(MetadataRequests.over(site)).getFirst().row().volume();
+        SourceRow.Claim claim = new SourceRow.Claim(1, id);
+        site.submit(new Command.ClaimSource(vm, 0, claim));
+        site.submit(
+                new Command.ReportSource(
+                        vm, claim, new SourceProgress(true, "", 0, List.of(), 0, List.of())));
+        waiting.assertGone();
+
+        Advice copying = finding("explain vm", "it is still copying its data");
+        ashlar("source abandon vm --accept-zeros");
+        copying.assertGone();
+        assertContains(ashlar(1, "source wait vm"), "was abandoned");
     }
 
     @Test

@@ -195,9 +195,10 @@ public final class BackupRestore {
      * copied.
      */
     @Internal
-    public void instantly(String name, UUID request, long minimumBytes, RestoreOptions wanted) {
+    public void instantly(
+            String name, Optional<UUID> job, long minimumBytes, RestoreOptions wanted) {
         new InstantRestore(cluster, store, backups, backup, content.source(), warnings)
-                .run(name, request, minimumBytes, wanted);
+                .run(name, job, minimumBytes, wanted);
     }
 
     /** Completes a new volume whose data an earlier attempt has restored. */

@@ -17,6 +17,7 @@ import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.FrameCache;
 import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.source.SourceImage;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,9 +59,10 @@ final class InstantRestore {
      * the backup, the volume is deleted again. Until then a label marks the volume, so that a call
      * that was interrupted can be repeated.
      *
-     * @param request the same for all attempts of a job
+     * @param job the same for all attempts of a job; empty for a command
      */
-    void run(String name, UUID request, long minimumBytes, RestoreOptions wanted) {
+    void run(String name, Optional<UUID> job, long minimumBytes, RestoreOptions wanted) {
+        UUID request = job.orElseGet(this::commandId);
         var _ = StoreLocation.of(store.location()); // refuses a location that cannot be recorded
         Optional<VolumeRow> existing = cluster.findVolume(name);
         if (existing.filter(volume -> RepeatableRestore.hasRestored(request, volume)).isPresent()) {
@@ -78,9 +80,16 @@ final class InstantRestore {
                 existing.orElseGet(
                         () -> create(name, Math.max(minimumBytes, backup.size()), saved, marked));
         new Inheritance(cluster, store, backup, saved, marked, warnings).complete(volume);
-        sources.awaitStart(volume, warnings);
+        sources.awaitStart(volume, existing.isEmpty(), warnings);
         warnUnlessHeld(volume);
-        VolumeRewrite.markRestored(cluster, name, request);
+        VolumeRewrite.markRestored(cluster, name, job.orElseGet(UUID::randomUUID));
+    }
+
+    /** Lets a repeated command recognize its volume after the copy has ended. */
+    private UUID commandId() {
+        return UUID.nameUUIDFromBytes(
+                ("instant " + source.name() + " " + source.version())
+                        .getBytes(StandardCharsets.UTF_8));
     }
 
     private void warnUnlessHeld(VolumeRow volume) {

@@ -94,10 +94,11 @@ public final class StoreRestore {
     }
 
     /**
-     * Whether the command of an instant restore was interrupted. Repeating it completes the volume.
+     * Whether a restore was interrupted without leaving a rewrite. Repeating it completes the
+     * volume, or fails.
      */
     private static boolean isStarting(VolumeRow volume) {
-        return volume.hasSource() && volume.labels().containsKey(Labels.RESTORING);
+        return volume.labels().containsKey(Labels.RESTORING);
     }
 
     private static boolean hasBackups(Backups backups, String volume) {

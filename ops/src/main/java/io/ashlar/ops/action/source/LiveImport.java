@@ -69,7 +69,10 @@ public final class LiveImport {
                     ErrorCode.ALREADY_EXISTS,
                     "volume '%s' exists: a live import creates a new one".formatted(target.name));
         }
-        sources.awaitStart(existing.orElseGet(() -> create(id, address, parsed, target)), warnings);
+        sources.awaitStart(
+                existing.orElseGet(() -> create(id, address, parsed, target)),
+                existing.isEmpty(),
+                warnings);
     }
 
     private VolumeRow create(UUID id, String address, NbdAddress parsed, Target target) {

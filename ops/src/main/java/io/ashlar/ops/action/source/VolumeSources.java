@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
@@ -30,6 +31,7 @@ import io.ashlar.ops.cluster.Polling;
 import io.ashlar.ops.cluster.Wait;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -41,6 +43,8 @@ public final class VolumeSources {
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(12);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final int RECENT_EVENTS = 1000;
 
     private final ClusterAccess cluster;
 
@@ -79,12 +83,13 @@ public final class VolumeSources {
     }
 
     /**
-     * Waits until a runner serves a new volume's source. If none can, the volume is deleted, unless
-     * it has a client. After any other failure it stays, and its copy continues.
+     * Waits until a runner serves a new volume's source. If none can, a volume that the caller has
+     * just created is deleted, unless it has a client. After any other failure it stays, and its
+     * copy continues.
      *
      * @throws StorageException {@code UNAVAILABLE} with the runner's failure
      */
-    public void awaitStart(VolumeRow volume, Consumer<String> warnings) {
+    public void awaitStart(VolumeRow volume, boolean created, Consumer<String> warnings) {
         Polling polling = new Polling();
         Optional<Polling> failing = Optional.empty();
         while (true) {
@@ -102,41 +107,29 @@ public final class VolumeSources {
             failing = fails ? failing.or(() -> Optional.of(new Polling())) : failing;
             if (polling.exceeds(START_TIMEOUT)
                     || (fails && failing.orElseThrow().exceeds(FAILURE_TIMEOUT))) {
-                throw discard(volume, source.get(), warnings);
+                throw created
+                        ? discard(volume, source.get(), warnings)
+                        : new StorageException(ErrorCode.UNAVAILABLE, startFailure(source.get()));
             }
             cluster.checkNotCancelled();
             polling.pause();
         }
     }
 
+    private static String startFailure(SourceStatus source) {
+        String failure = source.row().progress().failure();
+        return failure.isEmpty()
+                ? "no runner has opened the source within %d s: check that one of this version runs"
+                        .formatted(START_TIMEOUT.toSeconds())
+                : "runner '%s' cannot serve the source: %s".formatted(source.runnerName(), failure);
+    }
+
     /** Deletes a volume that could never be read, and returns the reason. */
     private StorageException discard(
             VolumeRow volume, SourceStatus source, Consumer<String> warnings) {
-        String failure = source.row().progress().failure();
-        String reason =
-                failure.isEmpty()
-                        ? "no runner has opened the source within %d s: check that one of this version runs"
-                                .formatted(START_TIMEOUT.toSeconds())
-                        : "runner '%s' cannot serve the source: %s"
-                                .formatted(source.runnerName(), failure);
+        String reason = startFailure(source);
         try {
-            String name = cluster.volume(volume.name(), volume.id()).volume().name();
-            if (!cluster.storedSettings(volume.id()).isEmpty()) {
-                VolumeSettings unprotected =
-                        VolumeSettings.DEFAULTS.only(
-                                setting -> setting == VolumeSetting.DELETE_PROTECTION);
-                cluster.submit(
-                        new Command.ChangeSettings(name, unprotected.toText()),
-                        Answer.Volume.class);
-            }
-            VolumeDeletion.discard(
-                    cluster,
-                    new Command.DeleteVolume(
-                            name,
-                            /* force= */ false,
-                            /* snapshots= */ false,
-                            /* keepSnapshots= */ false,
-                            Optional.of(volume.id())));
+            deleteEvenIfProtected(volume);
             remove(source.row(), warnings);
             return new StorageException(ErrorCode.UNAVAILABLE, reason);
         } catch (StorageException e) {
@@ -145,6 +138,33 @@ public final class VolumeSources {
                     "%s; volume '%s' may be left: %s"
                             .formatted(reason, volume.name(), e.getMessage()),
                     e);
+        }
+    }
+
+    private void deleteEvenIfProtected(VolumeRow volume) {
+        String name = cluster.volume(volume.name(), volume.id()).volume().name();
+        Map<String, String> stored = cluster.storedSettings(volume.id());
+        if (!stored.isEmpty()) {
+            VolumeSettings unprotected =
+                    VolumeSettings.DEFAULTS.only(
+                            setting -> setting == VolumeSetting.DELETE_PROTECTION);
+            cluster.submit(
+                    new Command.ChangeSettings(name, unprotected.toText()), Answer.Volume.class);
+        }
+        try {
+            VolumeDeletion.discard(
+                    cluster,
+                    new Command.DeleteVolume(
+                            name,
+                            /* force= */ false,
+                            /* snapshots= */ false,
+                            /* keepSnapshots= */ false,
+                            Optional.of(volume.id())));
+        } catch (StorageException e) {
+            if (!stored.isEmpty()) {
+                cluster.submit(new Command.ChangeSettings(name, stored), Answer.Volume.class);
+            }
+            throw e;
         }
     }
 
@@ -157,8 +177,8 @@ public final class VolumeSources {
     /**
      * Waits until a volume has all its data.
      *
-     * @throws StorageException {@code CORRUPT} if the source is damaged; {@code UNAVAILABLE} after
-     *     the timeout, or if the copy stalls
+     * @throws StorageException {@code CORRUPT} if the source is damaged or abandoned; {@code
+     *     UNAVAILABLE} after the timeout, or if the copy stalls
      */
     public void awaitCopy(String name, Wait wait, Progress progress) {
         VolumeView view = cluster.volume(name);
@@ -190,6 +210,24 @@ public final class VolumeSources {
         } finally {
             progress.end();
         }
+        if (wasAbandoned(view.volume().name())) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "the source of volume '%s' was abandoned: the data that it had not copied reads as zeros"
+                            .formatted(name));
+        }
+    }
+
+    private boolean wasAbandoned(String name) {
+        return cluster
+                .ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS), Answer.News.class)
+                .rows()
+                .reversed()
+                .stream()
+                .filter(row -> row.kind() == NewsKind.SOURCE_ENDED && row.volume().equals(name))
+                .findFirst()
+                .filter(row -> row.other().equals("abandoned"))
+                .isPresent();
     }
 
     /** Makes an instant restore continue from another store, and holds the backup there. */

@@ -523,7 +523,7 @@ final class BackupRoutes {
                     Optional<WrappedKey> key = settings.newKey(backup.encrypted());
                     RestoreOptions options = RestoreOptions.of(caller(call), given, key);
                     if (instant) {
-                        restore.instantly(to, job.id(), 0, options);
+                        restore.instantly(to, Optional.of(job.id()), 0, options);
                         return JobResult.overwritten(0, Optional.empty());
                     }
                     Optional<String> kept =

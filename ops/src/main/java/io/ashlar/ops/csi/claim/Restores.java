@@ -388,7 +388,10 @@ public final class Restores implements AutoCloseable {
                                                 LOG::error);
                                 if (request.instant()) {
                                     restore.instantly(
-                                            volume, id(volume), request.sizeBytes(), options);
+                                            volume,
+                                            Optional.of(id(volume)),
+                                            request.sizeBytes(),
+                                            options);
                                 } else {
                                     new RepeatableRestore(
                                                     cluster.access(),
