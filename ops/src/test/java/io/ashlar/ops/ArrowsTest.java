@@ -56,10 +56,12 @@ class ArrowsTest {
                     .because("printed times name their zone");
 
     @ArchTest
-    static final ArchRule oneClassOpensNbdConnections =
+    static final ArchRule onlyConnectorsOpenNbdConnections =
             noClasses()
                     .that()
                     .doNotHaveSimpleName("NbdConnector")
+                    .and()
+                    .doNotHaveSimpleName("OutsideConnector")
                     .should()
                     .callMethodWhere(
                             DescribedPredicate.describe(
@@ -74,7 +76,8 @@ class ArrowsTest {
                                                             call.getTargetOwner().getSimpleName()
                                                                     + "."
                                                                     + call.getName())))
-                    .because("each connection needs the process's certificate");
+                    .because(
+                            "each connection within the cluster needs the process's certificate, and no other may use it");
 
     @ArchTest
     static final ArchRule commonIsFreeOfCycles =

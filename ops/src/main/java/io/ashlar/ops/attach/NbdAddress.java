@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The address of any server's NBD export, in the URI format of the NBD project (doc/uri.md).
+ * The address of any server's NBD export, in the URI format of the NBD project.
  *
  * @param server empty for a Unix socket
  * @param certificates a directory in the layout of qemu and libnbd

@@ -174,7 +174,7 @@ final class BackupImage implements SourceImage {
                 throw e;
             }
             store.warn(
-                    "%s at offset %d of the backup are unreadable, and are replaced by zeros: %s"
+                    "%s at offset %s of the backup are unreadable, and are replaced by zeros: %s"
                             .formatted(
                                     new ByteSize((long) count << Blocks.SHIFT),
                                     first << Blocks.SHIFT,

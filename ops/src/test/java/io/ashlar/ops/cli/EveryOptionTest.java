@@ -149,6 +149,10 @@ class EveryOptionTest {
                                 : name(option) + "=" + value(option, directory));
             }
         }
+        if (spec.mixins().values().stream()
+                .anyMatch(options -> describesLiveImport(options, argument))) {
+            words.add("--live");
+        }
         spec.positionalParameters().stream()
                 .filter(parameter ->
                         parameter.required() || !REPLACE_PARAMETERS.contains(name(argument)))
@@ -156,6 +160,12 @@ class EveryOptionTest {
         Optional.ofNullable(LAST_WORD.get(command + " " + name(argument)))
                 .ifPresent(word -> words.set(words.size() - 1, word));
         return words.toArray(String[]::new);
+    }
+
+    private static boolean describesLiveImport(CommandSpec options, ArgSpec argument) {
+        return options.findOption("--live") != null
+                && options.args().contains(argument)
+                && !name(argument).equals("--live");
     }
 
     private static String value(ArgSpec argument, Path directory) {

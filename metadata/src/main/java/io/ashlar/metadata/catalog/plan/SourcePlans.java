@@ -70,7 +70,7 @@ final class SourcePlans {
         }
         if (tables.table(Schema.SOURCES).rows().size() >= SourceRow.MAX_SOURCES) {
             throw Refusal.conflict(
-                    "a cluster has at most %d instant restores and live imports at a time"
+                    "a cluster has at most %s instant restores and live imports at a time"
                             .formatted(SourceRow.MAX_SOURCES));
         }
         SourceRow row =

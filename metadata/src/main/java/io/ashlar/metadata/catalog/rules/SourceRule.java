@@ -49,7 +49,7 @@ public final class SourceRule {
 
     /** Describes a copy for the volume's users. It names no store or address. */
     public static String describe(SourceRow row) {
-        return "%s, %d%% copied".formatted(row.description(), row.percent());
+        return "%s, %s%% copied".formatted(row.description(), row.percent());
     }
 
     /** Returns the runner that has claimed a source, if its session has not ended. */

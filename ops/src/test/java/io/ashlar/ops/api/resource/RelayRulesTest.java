@@ -35,6 +35,7 @@ class RelayRulesTest {
             UpdateRewrite
             ConfirmHostKey CreateHostKey RemoveHostKey RotateHostKey
             AddReceiver RecordDelivery RemoveReceiver TestReceiver
+            AbandonSource ChangeSource ClaimSource CreateFromSource RemoveSource ReportSource
             """;
     private static final String REFUSED_QUERIES =
             """
@@ -42,7 +43,7 @@ class RelayRulesTest {
             ListNeglected ListOverrideCandidates ListProtectedStores ListPublished ListRemotes
             ListReplanned ListRewrites ListSubsystems ListTokens ListUnusedLeases NextDrill
             ReadStore ReportPaths ReportSizes RunnerHeartbeat SelectNeededMirrors ShowSpace
-            ListHostKeys ListReceivers ReportClients ShowAvoided
+            ListHostKeys ListReceivers ReportClients ShowAvoided ListSources
             """;
 
     private final Call call = TestCalls.anonymous(new FaultyClient());
