@@ -45,7 +45,8 @@ class ConsoleActionsIT {
     }
 
     @Test
-    void clicksLeadFromAnEmptyClusterToARestoredBackup(@TempDir Path store) throws IOException {
+    void clicksLeadFromAnEmptyClusterToARestoredBackup(@TempDir Path store, @TempDir Path scratch)
+            throws IOException {
         try (LocalCluster cluster = LocalCluster.startPlain("console-actions");
                 Program api =
                         cluster.daemon(
@@ -71,6 +72,9 @@ class ConsoleActionsIT {
                     cluster.ashlar("volume", "purge", "--all").strip().replaceAll("~\\d+", ""));
             try (BulkClient client = cluster.attach("server-1", "a-db")) {
                 assertArrayEquals(DATA, client.read(0, DATA.length));
+            }
+            try (Program _ = cluster.startRunner("r1", scratch)) {
+                useSources(cluster);
             }
             handleALostServer(cluster);
             checkAccessibility();
@@ -166,6 +170,33 @@ class ConsoleActionsIT {
         act("Rename", "name", "a-db");
         act("Take a snapshot");
         browser.awaitText("main", "Of an earlier volume");
+    }
+
+    private void useSources(LocalCluster cluster) {
+        browser.click("//a[.='Backups']");
+        browser.click("//a[.='a-db']");
+        fill("Restore a-db@", "name", "a-instant");
+        browser.click("//input[@name='instant']");
+        browser.awaitText("dialog pre", "--instant");
+        submit();
+        browser.awaitText("#activity", "(a-instant): succeeded");
+        browser.click("//a[.='Volumes']");
+        act(
+                "Import a volume",
+                "name",
+                "a-live",
+                "address",
+                "nbd://" + cluster.nbd("server-1") + "/a-instant");
+        browser.awaitText("#activity", "(a-live): succeeded");
+        for (String volume : List.of("a-live", "a-instant")) {
+            cluster.ashlar("source", "wait", volume);
+            String events = cluster.ashlar("events");
+            assertTrue(events.contains("volume " + volume + " has copied its source"), events);
+            try (BulkClient client = cluster.attach("server-1", volume)) {
+                assertArrayEquals(DATA, client.read(0, DATA.length));
+            }
+            cluster.ashlar("volume", "delete", volume, "--force", "--purge", "--yes");
+        }
     }
 
     private void handleALostServer(LocalCluster cluster) {

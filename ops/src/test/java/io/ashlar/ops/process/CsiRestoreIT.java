@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -205,6 +206,34 @@ class CsiRestoreIT {
             controller = startController();
             assertRestored(request);
         }
+    }
+
+    @Test
+    void aClassCanBindAClaimBeforeItsDataIsCopied(@TempDir Path scratch) {
+        CreateVolume plain = claim("copy", "2", 32, Map.of(RESTORE, "db"));
+        Map<String, String> parameters = new HashMap<>(plain.parameters());
+        parameters.put("instantRestore", "true");
+        CreateVolume instant =
+                new CreateVolume(
+                        plain.name(),
+                        plain.range(),
+                        List.of(CsiDriver.block(AccessMode.SINGLE_NODE_WRITER)),
+                        parameters,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Map.of());
+        try (Program _ = cluster.startRunner("r1", scratch)) {
+            var _ = controller.call(CREATE, instant, Created.class);
+            cluster.ashlar("source", "wait", "pvc-2");
+            Await.until(
+                    "the hold is released",
+                    LIMIT,
+                    () -> backup("list").get("holds"),
+                    JsonNode::isEmpty);
+        }
+        assertRestored(instant);
+        String events = cluster.ashlar("events");
+        assertTrue(events.contains("volume pvc-2 has copied its source"), events);
     }
 
     @Test

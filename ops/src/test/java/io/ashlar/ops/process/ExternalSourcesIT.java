@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.ops.attach.BulkClient;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,9 +52,7 @@ class ExternalSourcesIT {
                         "sources",
                         "--device-bytes=" + 1024 * MIB,
                         "--server-option=--master-key=" + master);
-        Path ready = shared.resolve("ready");
-        runner = cluster.daemon("runner", "--name", "r1", "--ready-file", ready.toString());
-        Await.until("the runner is registered", LIMIT, () -> Files.exists(ready));
+        runner = cluster.startRunner("r1", shared);
         cluster.awaitMasterKeys(master, LIMIT);
     }
 
@@ -209,6 +208,30 @@ class ExternalSourcesIT {
             cluster.ashlar("source", "wait", "vm");
         }
         assertContent("vm", model, 0, SIZE);
+    }
+
+    @Test
+    @Tag("full")
+    void aSourceThatChangesDuringAShortCopyIsNotReportedAsCopied() throws Exception {
+        Path raw = Files.write(scratch.resolve("short.img"), image());
+        slowCopies(true);
+        try (QemuNbd export = new QemuNbd(raw, "raw", scratch.resolve("nbd.sock"));
+                RandomAccessFile file = new RandomAccessFile(raw.toFile(), "rw")) {
+            cluster.ashlar("volume", "import", "short", export.address(), "--live");
+            assertContent("short", image(), END + 20 * MIB, SIZE);
+            file.writeLong(1);
+            slowCopies(false);
+            Await.until(
+                    "the change is found",
+                    LIMIT,
+                    () ->
+                            source("short")
+                                    .path("failure")
+                                    .asText()
+                                    .contains("other content at offset 0"));
+            cluster.ashlar("source", "abandon", "short", "--accept-zeros");
+        }
+        assertMentions("was abandoned", cluster.ashlarFails("source", "wait", "short"));
     }
 
     @Test

@@ -412,6 +412,17 @@ final class LocalCluster implements AutoCloseable {
         return Program.start(List.of(commandLine(OPS, words)));
     }
 
+    /** Starts a runner, and waits until it is registered. Closing the result kills it. */
+    Program startRunner(String name, Path scratch) {
+        Path ready = scratch.resolve(name + ".ready");
+        Program runner = daemon("runner", "--name", name, "--ready-file", ready.toString());
+        Await.until(
+                "the runner is registered",
+                Duration.ofMinutes(2),
+                () -> Files.exists(ready) || !runner.running());
+        return runner;
+    }
+
     /** Starts the management API with HTTPS at {@link #api}. Closing the result kills it. */
     Program startApi() {
         return daemon(
