@@ -1,12 +1,13 @@
 package io.ashlar.ops.source;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.ashlar.common.block.Blocks;
-import io.ashlar.dataplane.Await;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class CopyScheduleTest {
@@ -17,11 +18,10 @@ class CopyScheduleTest {
         Semaphore hang = new Semaphore(0);
         int sources = 8;
         int reads = 32;
-        Set<Integer> started = ConcurrentHashMap.newKeySet();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 for (int i = 0; i < sources; i++) {
-                    int source = i;
+                    CountDownLatch started = new CountDownLatch(1);
                     CopySchedule.Share share = schedule.newShare();
                     for (int read = 0; read < reads; read++) {
                         var _ =
@@ -29,14 +29,13 @@ class CopyScheduleTest {
                                     share.forClient(
                                             Blocks.PER_PAGE,
                                             () -> {
-                                                started.add(source);
+                                                started.countDown();
                                                 hang.acquireUninterruptibly();
                                             });
                                     return true;
                                 });
                     }
-                    Await.until(
-                            "a read of source " + i + " runs", 30, () -> started.contains(source));
+                    assertTrue(started.await(30, TimeUnit.SECONDS), "source " + i + " waits");
                 }
             } finally {
                 hang.release(sources * reads);
