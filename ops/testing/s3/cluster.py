@@ -12,6 +12,8 @@ from ..harness.processes import Process
 from ..harness.sites import Credentials, Site
 
 MIB = 1 << 20
+# The data of the smaller backup in the scenario first-read.
+FIRST_READ_MIB = int(os.environ.get("FIRST_READ_MIB", 32))
 
 
 class Cluster:
@@ -24,7 +26,7 @@ class Cluster:
         self._env.update(HOME=str(scratch))
         self._site = Site(LAUNCHER, LOCAL_METADATA, scratch / "tls")
         self._site.create_authority(AGENT_PORT)
-        peer, server = local_arguments(scratch, 2048 * MIB)
+        peer, server = local_arguments(scratch, (2048 + 15 * FIRST_READ_MIB) * MIB)
         self.peer, self.server = (
             Daemon(self._site.command(*words), logs / f"{words[0]}.log", scratch, self._env)
             for words in (peer, [*server, *self._site.server_options()]))
@@ -49,6 +51,17 @@ class Cluster:
         image.write_bytes(content)
         self._start(["nbdcopy", "--flush", image, self._uri(volume)], "nbdcopy").succeeds()
         return content
+
+    def create_large(self, volume: str, mib: int) -> None:
+        """Creates a volume that is full of random bytes, without keeping them."""
+        self.ashlar("volume", "create", volume, "--size", f"{mib}MiB", "--mirrors", 1).succeeds()
+        self._start(["sh", "-c", 'head -c "$1" /dev/urandom | nbdcopy --flush - "$2"', "-",
+                     mib * MIB, self._uri(volume)], "nbdcopy").succeeds()
+
+    def request(self, volume: str, request: str) -> None:
+        """Runs a request of qemu-io that must succeed."""
+        words = Credentials(self._site.tls).qemu_io(LOOPBACK, volume, request)
+        self._start(words, "qemu-io").succeeds()
 
     def read(self, volume: str) -> bytes:
         image = self.scratch / "read"

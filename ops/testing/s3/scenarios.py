@@ -2,17 +2,19 @@
 
 import dataclasses
 import re
+import time
 import zipfile
 from collections.abc import Callable
 
 from ..harness.processes import Process, check
 from .bucket import ACCESS_KEY, NAME, REGION, SECRET_KEY, Bucket
-from .cluster import MIB, Cluster
+from .cluster import FIRST_READ_MIB, MIB, Cluster
 from .proxy import Fault, Proxy
 from .servers import Garage, Minio
 
 LARGE_MIB = 100  # three full packs and a part of one
 PACK = 32 * MIB
+RACING_REQUESTS = 6  # of the background copy, which may or may not precede the first read
 DATA_PUT = r"^PUT .*/packs/.*-data-"
 DATA_GET = r"^GET .*/packs/.*-data-"
 ROOT_PUT = r"^PUT /[^/]+/[^/]+/[^/]+/backups/"
@@ -27,6 +29,11 @@ class Setup:
     large: bytes  # the content of the volume "large", which no scenario changes
 
 
+def environment(endpoint: str) -> dict[str, str]:
+    return {"AWS_ENDPOINT_URL": endpoint, "AWS_REGION": REGION,
+            "AWS_ACCESS_KEY_ID": ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": SECRET_KEY}
+
+
 class Store:
     """A prefix of a bucket, which commands reach through a proxy."""
 
@@ -35,10 +42,8 @@ class Store:
         self.proxy = Proxy(bucket.port)
 
     def backup(self, *words: object, bucket: str = NAME, **settings: str) -> Process:
-        env = {"AWS_ENDPOINT_URL": self.proxy.url, "AWS_REGION": REGION,
-               "AWS_ACCESS_KEY_ID": ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": SECRET_KEY}
         return self._cluster.ashlar("backup", *words, "--store", f"s3://{bucket}/{self._prefix}",
-                                    env=env | settings)
+                                    env=environment(self.proxy.url) | settings)
 
     def keys(self, part: str) -> list[str]:
         return [key for key in self._bucket.keys(self._prefix + "/") if part in key]
@@ -212,8 +217,41 @@ def named_store(setup: Setup) -> None:
     check("skipped named" in ashlar("backup", "restore-all").succeeds(), "it restores twice")
 
 
+def first_read(setup: Setup) -> None:
+    """Ten times the data does not delay an instant restore's first read."""
+    cluster, ready = setup.cluster, setup.cluster.scratch / "first-read.ready"
+    proxy = Proxy(setup.minio.bucket.port)
+    with cluster.ashlar("runner", "--name", "r2", "--ready-file", ready,
+                        env=environment(proxy.url)) as runner:
+        runner.runs_until("it is registered", ready.exists)
+        cluster.ashlar("settings", "--copy-budget", "1MiB").succeeds()
+        small, large = (requests_until_read(cluster, proxy, mib)
+                        for mib in (FIRST_READ_MIB, 10 * FIRST_READ_MIB))
+        cluster.ashlar("settings", "--copy-budget", "0").succeeds()
+    check(large <= small + RACING_REQUESTS, f"the requests have grown from {small} to {large}")
+
+
+def requests_until_read(cluster: Cluster, proxy: Proxy, mib: int) -> int:
+    volume, block = f"first-{mib}", f"-P 90 {mib * MIB * 3 // 4} 4k"
+    store = ("--store", f"s3://{NAME}/{volume}")
+    cluster.create_large(volume, mib)
+    cluster.request(volume, f"write {block}")
+    direct = environment(f"http://127.0.0.1:{proxy.upstream}")
+    cluster.ashlar("backup", "create", volume, *store, env=direct).succeeds()
+    cluster.ashlar("volume", "delete", volume, "--snapshots", "--purge", "--yes").succeeds()
+    began = time.monotonic()
+    cluster.ashlar("backup", "restore", volume, "--instant", "--mirrors", 1, *store,
+                   env=environment(proxy.url)).succeeds()
+    cluster.request(volume, f"read {block}")
+    seconds, requests = time.monotonic() - began, proxy.matching(rf"{volume}\b")
+    print(f"{mib} MiB: {len(requests)} requests, {sum(one.received for one in requests) >> 10} KiB"
+          f" and {seconds:.1f} s until the first read", flush=True)
+    cluster.ashlar("volume", "delete", volume, "--purge", "--yes").succeeds()
+    return len(requests)
+
+
 SCENARIOS: dict[str, Callable[[Setup], None]] = {
     scenario.__name__.replace("_", "-"): scenario
     for scenario in (slow_downs_and_lost_replies, outage_during_a_backup,
                      missing_and_truncated_pack, resume_after_a_kill,
-                     prune_and_create_together, wrong_settings, named_store)}
+                     prune_and_create_together, wrong_settings, named_store, first_read)}

@@ -23,7 +23,8 @@ class BackupS3IT {
                     "resume-after-a-kill",
                     "prune-and-create-together",
                     "wrong-settings",
-                    "named-store");
+                    "named-store",
+                    "first-read");
 
     private static final List<String> SCENARIOS =
             TestForm.choose(
