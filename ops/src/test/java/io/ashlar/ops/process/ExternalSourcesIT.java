@@ -235,6 +235,29 @@ class ExternalSourcesIT {
     }
 
     @Test
+    @Tag("full")
+    void anImportOverTlsNeedsTheServersAuthority() throws Exception {
+        Path member = cluster.memberDirectory();
+        Path certificates = Files.createDirectory(scratch.resolve("certificates"));
+        Files.copy(member.resolve("ca-cert.pem"), certificates.resolve("ca-cert.pem"));
+        Files.copy(member.resolve("cert.pem"), certificates.resolve("server-cert.pem"));
+        Files.copy(member.resolve("key.pem"), certificates.resolve("server-key.pem"));
+        Path raw = Files.write(scratch.resolve("tls.img"), image());
+        slowCopies(false);
+        try (QemuNbd export = new QemuNbd(raw, certificates)) {
+            for (String wrong : List.of(export.address(), export.address().replace("s:", ":"))) {
+                assertMentions(
+                        "TLS", cluster.ashlarFails("volume", "import", "tls", wrong, "--live"));
+            }
+            String address = export.address() + Clients.CERTIFICATES + member;
+            cluster.ashlar("volume", "import", "tls", address, "--live");
+            cluster.ashlar("source", "wait", "tls");
+        }
+        assertContent("tls", image(), 0, SIZE);
+        cluster.ashlar("volume", "delete", "tls", "--yes", "--purge", "--force");
+    }
+
+    @Test
     void oneFileIsReadFromABackupWithoutACluster() throws Exception {
         Program.requireRoot("it mounts a file system");
         Path tree = Files.createDirectory(scratch.resolve("tree"));
