@@ -22,18 +22,18 @@ KERNEL_OPTIONS = " ".join((
 
 class Guest:
     """One guest, until closed. Its kernel's messages are in a file. With `incoming` it does not boot,
-    but waits for a live migration on that Unix socket."""
+    but waits for a live migration on that Unix socket. With `from_disk` its firmware boots a disk."""
 
     def __init__(self, directory, *, memory=256, extra=(), devices=(),
-                 linux=parts.KEPT, modules=(), incoming=None):
+                 linux=parts.KEPT, modules=(), incoming=None, from_disk=False):
         self.kernel_log = directory / "kernel.log"
         self.transcript = open(directory / "guest.log", "w", encoding="utf-8")
         archive = parts.initial_file_system(directory, extra, linux, modules)
+        boot = () if from_disk else ("-kernel", parts.kernel(linux), "-initrd", archive, "-append", KERNEL_OPTIONS)
         # It dies with the test, however that ends.
         words = ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "max",
                  "-m", memory, "-smp", PROCESSORS, "-nodefaults", "-no-user-config", "-no-reboot",
-                 "-display", "none", "-kernel", parts.kernel(linux), "-initrd", archive,
-                 "-append", KERNEL_OPTIONS,
+                 "-display", "none", *boot,
                  "-serial", f"file:{self.kernel_log}", "-serial", "stdio", *devices,
                  *(("-incoming", f"unix:{incoming}") if incoming else ())]
         self.pending = b""
