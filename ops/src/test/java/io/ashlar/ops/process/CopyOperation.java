@@ -117,8 +117,7 @@ enum CopyOperation {
     }
 
     private static void importLive(FilledCluster site) throws IOException {
-        try (QemuNbd export =
-                new QemuNbd(site.image(site.end(), site.start()), "raw", site.file("nbd.sock"))) {
+        try (QemuNbd export = new QemuNbd(qcow2(site), "qcow2", site.file("nbd.sock"))) {
             site.delete("db");
             site.run(
                     "volume import db --live --mirrors 1 " + export.address() + site.dataOptions());
@@ -130,10 +129,15 @@ enum CopyOperation {
         Path lower = site.image(site.end(), 0);
         site.run("volume import db --force --no-snapshot " + lower);
         site.assertContent("db", at -> site.content(at, 0));
-        String raw = site.image(site.end(), site.start()).toString();
-        String qcow2 = site.file("image.qcow2").toString();
-        Program.run(LIMIT, "qemu-img", "convert", "-O", "qcow2", raw, qcow2);
-        site.run("volume import db --force --no-snapshot " + qcow2);
+        site.run("volume import db --force --no-snapshot " + qcow2(site));
+    }
+
+    /** Returns an image of "db" with holes in place of its zeros. */
+    private static Path qcow2(FilledCluster site) throws IOException {
+        Path raw = site.image(site.end(), site.start());
+        Path qcow2 = site.file("image.qcow2");
+        Program.run(LIMIT, "qemu-img", "convert", "-O", "qcow2", raw.toString(), qcow2.toString());
+        return qcow2;
     }
 
     private static void revert(FilledCluster site) {
