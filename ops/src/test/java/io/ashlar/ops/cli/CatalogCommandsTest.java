@@ -30,7 +30,7 @@ class CatalogCommandsTest {
             volume unprotect: ChangeSettings
             source move: ChangeSource
             source skip-unreadable: ChangeSource
-            source abandon: AbandonSource RemoveSource
+            source abandon: AbandonSource RemoveSource SetLabels
             volume flatten: FlattenVolume
             volume grow: GrowVolume
             volume import: CreateFromSource ChangeSettings DeleteVolume DeletePermanently RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot

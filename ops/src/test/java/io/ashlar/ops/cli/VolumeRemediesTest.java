@@ -20,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteProgress;
@@ -37,7 +38,9 @@ import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.SampleRewrites;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -103,9 +106,16 @@ class VolumeRemediesTest extends Remedies {
         waiting.assertGone();
 
         Advice copying = finding("explain vm", "it is still copying its data");
+        site.submit(new Command.SetLabels("vm", Map.of(Labels.RESTORING, id.toString()), Set.of()));
         ashlar("source abandon vm --accept-zeros");
         copying.assertGone();
         assertContains(ashlar(1, "source wait vm"), "was abandoned");
+        assertEquals(Map.of(), MetadataRequests.over(site).volume("vm").volume().labels());
+
+        ashlar("volume rename vm partial");
+        assertContains(ashlar(1, "source wait partial"), "was abandoned");
+        site.submit(new Command.CreateVolume(new UUID(2, 2), "vm", GIB, 0, new VolumePolicy(2, 1)));
+        ashlar("source wait vm");
     }
 
     @Test

@@ -8,7 +8,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Finds, starts, changes and abandons the external sources of volumes. */
@@ -96,7 +99,7 @@ public final class VolumeSources {
             Optional<SourceStatus> source =
                     find(volume.id()).filter(found -> found.state() != State.ENDED);
             if (source.isEmpty()) {
-                var _ = cluster.volume(volume.name(), volume.id()); // copied, unless it was deleted
+                checkNotAbandoned(cluster.volume(volume.name(), volume.id()).volume().name());
                 return;
             }
             SourceProgress progress = source.get().row().progress();
@@ -210,7 +213,11 @@ public final class VolumeSources {
         } finally {
             progress.end();
         }
-        if (wasAbandoned(view.volume().name())) {
+        checkNotAbandoned(view.volume().name());
+    }
+
+    private void checkNotAbandoned(String name) {
+        if (wasAbandoned(name)) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
                     "the source of volume '%s' was abandoned: the data that it had not copied reads as zeros"
@@ -218,16 +225,24 @@ public final class VolumeSources {
         }
     }
 
-    private boolean wasAbandoned(String name) {
-        return cluster
-                .ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS), Answer.News.class)
-                .rows()
-                .reversed()
-                .stream()
-                .filter(row -> row.kind() == NewsKind.SOURCE_ENDED && row.volume().equals(name))
-                .findFirst()
-                .filter(row -> row.other().equals("abandoned"))
-                .isPresent();
+    /** Follows a volume through the recent events, back to the one that gave it its content. */
+    private boolean wasAbandoned(String volume) {
+        String name = volume;
+        Query recent = new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS);
+        for (NewsRow row : cluster.ask(recent, Answer.News.class).rows().reversed()) {
+            if (!row.volume().equals(name)) {
+                continue;
+            }
+            if (row.kind() == NewsKind.VOLUME_RENAMED) {
+                name = row.text();
+            } else if (row.kind() == NewsKind.SOURCE_ENDED) {
+                return row.other().equals("abandoned");
+            } else if (row.kind() == NewsKind.VOLUME_CREATED
+                    || (row.kind() == NewsKind.REWRITE_ENDED && row.other().equals("finished"))) {
+                return false;
+            }
+        }
+        return false;
     }
 
     /** Makes an instant restore continue from another store, and holds the backup there. */
@@ -298,13 +313,21 @@ public final class VolumeSources {
      * @param name the source's {@link SourceStatus#label}
      */
     public void abandon(String name, Consumer<String> warnings) {
-        SourceRow row =
+        SourceStatus source =
                 list(cluster).stream()
-                        .filter(source -> source.label().equals(name))
+                        .filter(one -> one.label().equals(name))
                         .findFirst()
-                        .orElseGet(() -> require(name))
-                        .row();
-        cluster.submit(new Command.AbandonSource(row.volume()), Answer.Done.class);
-        remove(row, warnings);
+                        .orElseGet(() -> require(name));
+        if (source.state() != State.ENDED
+                && cluster.findVolume(source.volumeName())
+                        .filter(volume -> volume.labels().containsKey(Labels.RESTORING))
+                        .isPresent()) {
+            // With this label, a repeated restore would report the volume as complete.
+            cluster.submit(
+                    new Command.SetLabels(source.volumeName(), Map.of(), Set.of(Labels.RESTORING)),
+                    Answer.Volume.class);
+        }
+        cluster.submit(new Command.AbandonSource(source.row().volume()), Answer.Done.class);
+        remove(source.row(), warnings);
     }
 }
