@@ -245,6 +245,7 @@ final class SourceJob implements SourceSession.Job {
             return new SourceReply.Data(first, blocks);
         }
         if (kind == SourceRequest.Kind.CHECK) {
+            activity.copyEnded();
             source.check(activity.progress().samples());
         }
         return new SourceReply.Status(image.status(first, count));

@@ -119,6 +119,11 @@ public final class SourceActivity {
         }
     }
 
+    /** Records that the volume has all its data, also what it has stored for clients' reads. */
+    public synchronized void copyEnded() {
+        extent = fetched.length;
+    }
+
     /** Counts and returns the bytes of data, unless the copy has passed them before. */
     private long count(long offset, Payload blocks) {
         int index = (int) (offset / extentBytes);

@@ -54,6 +54,16 @@ class SourceActivityTest {
     }
 
     @Test
+    void nothingIsReservedOnceTheCopyHasEnded() {
+        activity.read();
+        activity.copyEnded();
+
+        SourceRow reported = row.with(activity.progress());
+        assertEquals(0, reported.reservation(0).remainingBytes());
+        assertEquals(0, reported.reservation(1).remainingBytes());
+    }
+
+    @Test
     void aFailureToOpenEndsWithTheConnectionAndAFailureToReadOnlyWithData() {
         activity.failed("away");
         activity.connected();
