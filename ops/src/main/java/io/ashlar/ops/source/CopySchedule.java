@@ -38,6 +38,7 @@ public final class CopySchedule {
     private final Semaphore slots = new Semaphore(CONCURRENT_COPIES, true);
     private final Object clients = new Object();
     private final Semaphore memory = new Semaphore(MEMORY_BYTES, true);
+    private final Semaphore extraMemory = new Semaphore(MEMORY_BYTES);
     private int clientReads;
 
     private void countClientReads(int change) {
@@ -88,13 +89,19 @@ public final class CopySchedule {
         }
 
         /**
-         * Sources that hang may hold all memory, so each can have one read beyond it. Returns the
-         * action that frees it.
+         * Sources that hang may hold all memory, so each can have one read in a second amount of
+         * the same size. Returns the action that frees it.
          */
         private Runnable acquireMemory(int bytes) throws InterruptedException {
             while (!memory.tryAcquire(bytes, LONGEST_YIELD.toNanos(), TimeUnit.NANOSECONDS)) {
                 if (extraRead.tryAcquire()) {
-                    return extraRead::release;
+                    if (extraMemory.tryAcquire(bytes)) {
+                        return () -> {
+                            extraMemory.release(bytes);
+                            extraRead.release();
+                        };
+                    }
+                    extraRead.release();
                 }
             }
             return () -> memory.release(bytes);

@@ -1,5 +1,6 @@
 package io.ashlar.ops.source;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
@@ -8,38 +9,51 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class CopyScheduleTest {
+    private final CopySchedule schedule = new CopySchedule();
+    private final Semaphore hang = new Semaphore(0);
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    @AfterEach
+    void endReads() {
+        hang.release(Integer.MAX_VALUE);
+        threads.close();
+    }
+
+    private void startHangingRead(CopySchedule.Share share, CountDownLatch started) {
+        var _ =
+                threads.submit(() -> {
+                    share.forClient(
+                            Blocks.PER_PAGE,
+                            () -> {
+                                started.countDown();
+                                hang.acquireUninterruptibly();
+                            });
+                    return true;
+                });
+    }
 
     @Test
     void sourcesThatHangDoNotBlockTheReadsOfAnother() throws Exception {
-        CopySchedule schedule = new CopySchedule();
-        Semaphore hang = new Semaphore(0);
-        int sources = 8;
-        int reads = 32;
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            try {
-                for (int i = 0; i < sources; i++) {
-                    CountDownLatch started = new CountDownLatch(1);
-                    CopySchedule.Share share = schedule.newShare();
-                    for (int read = 0; read < reads; read++) {
-                        var _ =
-                                threads.submit(() -> {
-                                    share.forClient(
-                                            Blocks.PER_PAGE,
-                                            () -> {
-                                                started.countDown();
-                                                hang.acquireUninterruptibly();
-                                            });
-                                    return true;
-                                });
-                    }
-                    assertTrue(started.await(30, TimeUnit.SECONDS), "source " + i + " waits");
-                }
-            } finally {
-                hang.release(sources * reads);
+        for (int i = 0; i < 8; i++) {
+            CountDownLatch started = new CountDownLatch(1);
+            CopySchedule.Share share = schedule.newShare();
+            for (int read = 0; read < 32; read++) {
+                startHangingRead(share, started);
             }
+            assertTrue(started.await(30, TimeUnit.SECONDS), "source " + i + " waits");
         }
+    }
+
+    @Test
+    void theMemoryOfReadsDoesNotGrowWithTheNumberOfSources() throws Exception {
+        CountDownLatch started = new CountDownLatch(52); // more than 256 MiB
+        for (int i = 0; i < 200; i++) {
+            startHangingRead(schedule.newShare(), started);
+        }
+        assertFalse(started.await(2, TimeUnit.SECONDS));
     }
 }
