@@ -97,8 +97,10 @@ def kill_for_good(trial, server):
 
 
 def come_back_empty(trial, server):
+    trial.cluster.ashlar("settings", "--balancer", "off")
     trial.cluster.restart(server)
     trial.expect(not any(devices(trial, server).values()), f"{server} has no mirrors when it returns")
+    trial.cluster.ashlar("settings", "--balancer", "on")
 
 
 # ---------------------------------------------------------------- drain
