@@ -22,7 +22,7 @@ ACTIVE, FAT16 = 0x80, 0x0E
 
 
 def create_image(directory: pathlib.Path, filler: bytes) -> pathlib.Path:
-    """Returns a qcow2 image that begins with an ext4 file system, and ends with a boot partition."""
+    """Returns a qcow2 image with an ext4 file system, followed by a boot partition."""
     tree, raw, image = directory / "tree", directory / "raw", directory / "vm.qcow2"
     tree.mkdir()
     (tree / "filler").write_bytes(filler)
