@@ -20,17 +20,31 @@ public final class PortProbe implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
     private final List<ServerSocket> sockets = new ArrayList<>();
+    private final List<Thread> acceptors = new ArrayList<>();
 
     /** Listens on all addresses, or throws with the one that is taken or is not this machine's. */
     PortProbe(List<HostPort> addresses) throws IOException {
         for (HostPort address : addresses) {
             try {
-                sockets.add(new ServerSocket());
-                sockets.getLast().bind(address.resolve());
+                ServerSocket socket = new ServerSocket();
+                sockets.add(socket);
+                socket.bind(address.resolve());
+                acceptors.add(Thread.ofVirtual().start(() -> drain(socket)));
             } catch (IOException e) {
                 close();
                 throw new StorageException(ErrorCode.IN_USE, ListenFailure.text(address, e), e);
             }
+        }
+    }
+
+    /** The peers of a replaced machine keep connecting to its ports, and would fill the backlog. */
+    private static void drain(ServerSocket socket) {
+        try {
+            while (true) {
+                socket.accept().close();
+            }
+        } catch (IOException _) {
+            // The socket is closed.
         }
     }
 
@@ -68,6 +82,13 @@ public final class PortProbe implements AutoCloseable {
     public void close() throws IOException {
         for (ServerSocket socket : sockets) {
             socket.close();
+        }
+        try {
+            for (Thread acceptor : acceptors) {
+                acceptor.join(); // a port is free only when its accept has returned
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 }
