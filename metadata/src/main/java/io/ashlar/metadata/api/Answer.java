@@ -826,6 +826,21 @@ public sealed interface Answer {
         }
     }
 
+    /**
+     * What the leader knows of a Kubernetes node.
+     *
+     * @param silentMillis the time since its last heartbeat, but no more than the leader has been
+     *     able to receive one
+     * @param addresses those of that heartbeat; none if this leader has no recent one
+     */
+    @Internal
+    record NodeState(long silentMillis, List<String> addresses) implements Answer {
+        /** Copies the list. */
+        public NodeState {
+            addresses = List.copyOf(addresses);
+        }
+    }
+
     /** What coordinators should do without. */
     @Internal
     record Avoidance(Avoided avoided) implements Answer {}

@@ -527,6 +527,32 @@ public sealed interface Query {
         }
     }
 
+    /**
+     * The heartbeat of a CSI node plugin. The answer is the {@link Answer.NodeState} before it.
+     *
+     * @param addresses the IP addresses of the node's interfaces
+     */
+    @Internal
+    record NodeHeartbeat(String node, List<String> addresses) implements Query {
+        /** Copies the list. */
+        public NodeHeartbeat {
+            addresses = List.copyOf(addresses);
+        }
+    }
+
+    /**
+     * Asks for the {@link Answer.NodeState} of a Kubernetes node.
+     *
+     * @param volumes volumes that only this node uses, so that their writes count as heartbeats
+     */
+    @Internal
+    record ShowNode(String node, List<String> volumes) implements Query {
+        /** Copies the list. */
+        public ShowNode {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
     /** Asks which servers and devices to avoid. The answer is {@link Answer.Avoidance}. */
     @Internal
     record ShowAvoided() implements Query {}

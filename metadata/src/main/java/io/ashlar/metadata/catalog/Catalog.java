@@ -29,6 +29,7 @@ public final class Catalog implements MetadataClient {
     private static final String PEER = "catalog@localhost:0";
 
     private final MemoryTables tables = new MemoryTables();
+    private final NodeHeartbeats nodes = new NodeHeartbeats();
     private final Reachability reachability = new Reachability();
     private final Duration sessionTerm;
     private final LongSupplier clock;
@@ -76,6 +77,13 @@ public final class Catalog implements MetadataClient {
     public Answer ask(Query query) {
         if (query instanceof Query.Heartbeat heartbeat) {
             reachability.heard(heartbeat);
+            nodes.heard(heartbeat, nanos());
+        }
+        if (query instanceof Query.NodeHeartbeat heartbeat) {
+            return nodes.heard(heartbeat, nanos());
+        }
+        if (query instanceof Query.ShowNode node) {
+            return nodes.state(node, nanos());
         }
         if (query instanceof Query.ReportClients clients) {
             reachability.heard(clients);
@@ -87,6 +95,10 @@ public final class Catalog implements MetadataClient {
             return reachability.heard(paths);
         }
         return Reader.answer(tables, group(), query);
+    }
+
+    private long nanos() {
+        return clock.getAsLong() * 1_000_000;
     }
 
     private GroupState group() {

@@ -166,6 +166,8 @@ public final class Reader {
             case Query.ListClients q -> ClientLists.answer(tables, group.view(), q);
             case Query.ReportSizes _, Query.ReportPaths _, Query.ReportClients _ ->
                     new Answer.Done(); // the caller records it
+            case Query.NodeHeartbeat _, Query.ShowNode _ ->
+                    new Answer.NodeState(0, List.of()); // only the leader's memory has more
             case Query.ShowMaintenance q ->
                     MaintenanceProgress.answer(tables, group.view(), q.server());
             case Query.ListMirrors q -> MirrorLists.answer(tables, q);

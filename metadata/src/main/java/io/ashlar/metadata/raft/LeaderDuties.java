@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
 import io.ashlar.metadata.catalog.JobScheduler;
+import io.ashlar.metadata.catalog.NodeHeartbeats;
 import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Reachability;
 import io.ashlar.metadata.catalog.Reader;
@@ -118,6 +119,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final SpaceRelief space = new SpaceRelief();
     private final JobScheduler jobs =
             new JobScheduler(() -> ThreadLocalRandom.current().nextDouble());
+    private final NodeHeartbeats nodes = new NodeHeartbeats();
     private final Reachability reachability =
             new Reachability(Runtime.getRuntime().maxMemory() / SIZES_HEAP_DIVISOR);
     private final SlowDevices slowDevices;
@@ -207,11 +209,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     /**
-     * Restarts the session timeout of every server, so that a pause of this peer does not expire
-     * their sessions.
+     * Restarts the timeout of every server and node plugin, so that a pause of this peer does not
+     * expire their sessions.
      */
     private void restartSessions() {
         sessions.restart();
+        nodes.restart();
     }
 
     private long pauseNanos() {
@@ -287,6 +290,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     @Override
     public void begin() {
+        nodes.restart(); // queries are answered before the first poll
         timer.wakeUp();
     }
 
@@ -295,7 +299,13 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     public void heard(Query.Heartbeat heartbeat) {
         sessions.touch(heartbeat.server(), heartbeat.nonce(), System.nanoTime());
         reachability.heard(heartbeat);
+        nodes.heard(heartbeat, System.nanoTime());
         slowDevices.heard(heartbeat.report().load().devices());
+    }
+
+    @Override
+    public NodeHeartbeats nodes() {
+        return nodes;
     }
 
     @Override
@@ -410,7 +420,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         long term = division().orElseThrow().getCurrentTerm();
         if (term != ledTerm) {
             ledTerm = term;
-            sessions.restart();
+            restartSessions();
             repairs.restart();
             copies.restart();
             balancer.restart();
@@ -428,7 +438,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         long now = System.nanoTime();
         slowLeader.poll(server.orElseThrow(), division, this::isOnImpairedMachine, now);
         if (isApplyStalled(division, now)) {
-            sessions.restart();
+            restartSessions();
         }
         List<Command> due = tables.orElseThrow().read(view -> due(view, planning));
         long applied = division.getInfo().getLastAppliedIndex();

@@ -1173,7 +1173,9 @@ public final class Samples {
                                                         7,
                                                         8))))),
                 new Ask.Of(new Query.ListSources(Optional.of(VOLUME))),
-                new Ask.Of(new Query.ListSources(Optional.empty())));
+                new Ask.Of(new Query.ListSources(Optional.empty())),
+                new Ask.Of(new Query.NodeHeartbeat("n1", List.of("10.0.0.1"))),
+                new Ask.Of(new Query.ShowNode("n1", List.of("db"))));
     }
 
     static List<Reply> replies() {
@@ -1731,7 +1733,8 @@ public final class Samples {
                                                 Optional.of(new HostPort("s1", 10809)),
                                                 4)))),
                 new Reply.Answered(
-                        new Answer.TablePart(List.of(new TableRow.Source(SOURCE)), true)));
+                        new Answer.TablePart(List.of(new TableRow.Source(SOURCE)), true)),
+                new Reply.Answered(new Answer.NodeState(20_000, List.of("10.0.0.1"))));
     }
 
     /** Puts one row into every table. */

@@ -12,6 +12,7 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.catalog.NodeHeartbeats;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.raft.machine.CatalogStateMachine;
@@ -56,6 +57,11 @@ class HaltTest {
     private record Follower() implements Leadership {
         @Override
         public void heard(Query.ReportClients clients) {}
+
+        @Override
+        public NodeHeartbeats nodes() {
+            return new NodeHeartbeats();
+        }
 
         @Override
         public Answer heard(Query.ReportPaths paths) {

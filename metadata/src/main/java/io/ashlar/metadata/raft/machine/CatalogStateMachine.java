@@ -375,6 +375,10 @@ public final class CatalogStateMachine extends BaseStateMachine {
             case Ask.Abilities() -> new Reply.Answered(new Answer.Abilities(Event.LEVEL));
             case Ask.Of(Query.ReportSizes sizes) -> new Reply.Answered(leadership.heard(sizes));
             case Ask.Of(Query.ReportPaths paths) -> new Reply.Answered(leadership.heard(paths));
+            case Ask.Of(Query.NodeHeartbeat heartbeat) ->
+                    new Reply.Answered(leadership.nodes().heard(heartbeat, System.nanoTime()));
+            case Ask.Of(Query.ShowNode node) ->
+                    new Reply.Answered(leadership.nodes().state(node, System.nanoTime()));
             case Ask.Of(Query.ReportClients clients) -> {
                 leadership.heard(clients);
                 yield new Reply.Answered(new Answer.Done());

@@ -5,6 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.catalog.NodeHeartbeats;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public interface Leadership {
 
     /** Records the clients that a storage server reports. */
     void heard(Query.ReportClients clients);
+
+    /** Returns the heartbeats of the CSI node plugins. */
+    NodeHeartbeats nodes();
 
     /** Records a backup runner's heartbeat. */
     void heard(Query.RunnerHeartbeat heartbeat);

@@ -43,7 +43,7 @@ class RelayRulesTest {
             ListNeglected ListOverrideCandidates ListProtectedStores ListPublished ListRemotes
             ListReplanned ListRewrites ListSubsystems ListTokens ListUnusedLeases NextDrill
             ReadStore ReportPaths ReportSizes RunnerHeartbeat SelectNeededMirrors ShowSpace
-            ListHostKeys ListReceivers ReportClients ShowAvoided ListSources
+            ListHostKeys ListReceivers ReportClients ShowAvoided ListSources NodeHeartbeat ShowNode
             """;
 
     private final Call call = TestCalls.anonymous(new FaultyClient());
