@@ -1,0 +1,44 @@
+package io.ashlar.ops.csi.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.ops.csi.service.Identity;
+import java.util.Set;
+
+/**
+ * Marks a node whose pods a failover has moved. A taint keeps new pods away from it, and a label
+ * lets the driver list such nodes.
+ */
+public final class LostNode {
+
+    /** The key of the taint and of the label. */
+    public static final String KEY = Identity.DRIVER + "/lost";
+
+    private static final String EFFECT = "NoSchedule";
+
+    private LostNode() {}
+
+    public static boolean isMarked(JsonNode node) {
+        return !Metadata.label(node, KEY).isEmpty();
+    }
+
+    public static void mark(ObjectNode node) {
+        unmark(node);
+        Metadata.labels(node).put(KEY, "true");
+        node.withArray("/spec/taints").addObject().put("key", KEY).put("effect", EFFECT);
+    }
+
+    public static void unmark(ObjectNode node) {
+        Metadata.labels(node).remove(KEY);
+        node.withArray("/spec/taints").removeIf(taint -> taint.path("key").asText().equals(KEY));
+    }
+
+    /** Whether the scheduler could put the pod's successor on a marked node. */
+    public static boolean isToleratedBy(JsonNode pod) {
+        return pod.at("/spec/tolerations")
+                .valueStream()
+                .anyMatch(toleration ->
+                        Set.of("", KEY).contains(toleration.path("key").asText())
+                                && Set.of("", EFFECT).contains(toleration.path("effect").asText()));
+    }
+}
