@@ -1,0 +1,91 @@
+package io.ashlar.ops.csi.nfs;
+
+import io.ashlar.common.file.FileTree;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Prepares Ganesha's records of the clients that may reclaim their locks after a restart. A record
+ * is an empty directory named {@code ADDRESS-(LENGTH:OWNER)}.
+ */
+final class RecoveryRecords {
+
+    static final String CURRENT = "clients";
+
+    /** Ganesha moves the records here until its grace period ends. */
+    static final String PREVIOUS = "previous";
+
+    /** The prefix with which Ganesha prints an IPv4 client of its IPv6 socket. */
+    private static final String MAPPED = "::ffff:";
+
+    private static final Pattern RECORD = Pattern.compile("([0-9a-f.:]+)(-\\([0-9]+:.{0,190}\\))");
+
+    private RecoveryRecords() {}
+
+    /**
+     * Returns the directory with this share's records, after these changes:
+     *
+     * <ul>
+     *   <li>The records of other shares are deleted. A clone has those of its source.
+     *   <li>Those of nodes that are no longer clients are deleted, so that nobody waits for them.
+     *   <li>Each record is repeated for all addresses of its node. The server may see another
+     *       address than its predecessor on another node did.
+     *   <li>Those of an unfinished grace period become current. Ganesha would read them only once.
+     * </ul>
+     */
+    static Path prepare(Path parent, Share share) throws IOException {
+        Path own =
+                ShareLayout.directory(
+                        ShareLayout.directory(parent).resolve(Long.toString(share.id())));
+        Path current = ShareLayout.directory(own.resolve(CURRENT));
+        List<Path> found = new ArrayList<>(ShareLayout.entries(current));
+        found.addAll(ShareLayout.entries(ShareLayout.directory(own.resolve(PREVIOUS))));
+        Set<Path> wanted = new HashSet<>();
+        for (Path record : found) {
+            variants(record.getFileName().toString(), share)
+                    .forEach(name -> wanted.add(current.resolve(name)));
+        }
+        for (Path record : wanted) {
+            ShareLayout.directory(record); // before the deletions, in case of a crash
+        }
+        found.addAll(ShareLayout.entries(parent));
+        for (Path obsolete : found) {
+            if (!wanted.contains(obsolete) && !obsolete.equals(own)) {
+                FileTree.delete(obsolete);
+            }
+        }
+        return own;
+    }
+
+    /**
+     * Whether Ganesha has state for a node that a change has removed. Unmounting ends that state.
+     */
+    static boolean hasRemovedClient(Path own, Share before, Share after) throws IOException {
+        Share removed = before.without((node, _) -> after.clients().containsKey(node));
+        return ShareLayout.entries(own.resolve(CURRENT)).stream()
+                .anyMatch(record -> !variants(record.getFileName().toString(), removed).isEmpty());
+    }
+
+    private static List<String> variants(String record, Share share) {
+        Matcher parts = RECORD.matcher(record);
+        if (!parts.matches()
+                || NetUtil.createByteArrayFromIpAddressString(parts.group(1)) == null) {
+            return List.of();
+        }
+        String seen = Share.normalize(parts.group(1));
+        String prefix = parts.group(1).startsWith(MAPPED) ? MAPPED : "";
+        return share.clients().values().stream()
+                .filter(client -> client.addresses().contains(seen))
+                .flatMap(client -> client.addresses().stream())
+                .filter(address -> address.contains(":") == seen.contains(":"))
+                .map(address -> prefix + address + parts.group(2))
+                .toList();
+    }
+}
