@@ -1,16 +1,19 @@
 package io.ashlar.ops.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.NamedStores;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.csi.Driver.Mode;
 import io.ashlar.ops.csi.DriverOptions;
+import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.node.NodeKey;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
-/** The options of {@code ashlar csi} for claims, backups, trims and host keys. */
+/** The options of {@code ashlar csi} for claims, backups, shares, trims and host keys. */
 final class CsiOptions {
 
     @Option(
@@ -64,7 +67,17 @@ final class CsiOptions {
                     "How '--attach nvme' proves this node's host key; only tls encrypts. It needs the cluster's sealing key (default: off).")
     private NodeKey.Mode nvmeAuth = NodeKey.Mode.OFF;
 
+    @Option(
+            names = "--share-template",
+            paramLabel = "FILE",
+            description =
+                    "The pod template of the NFS servers, as JSON. With it, the controller serves ReadWriteMany file systems. It needs --service-account.")
+    private Optional<Path> shareTemplate = Optional.empty();
+
     DriverOptions resolve(Mode mode, Map<String, String> environment) {
+        if (shareTemplate.isPresent() && account.isEmpty()) {
+            throw invalid("--share-template needs --service-account");
+        }
         if (store.isEmpty() && (key.isPresent() || !allowed.isEmpty())) {
             throw invalid("--backup-key and --allow-restore need --backup-store");
         }
@@ -80,8 +93,7 @@ final class CsiOptions {
             }
         }
         return new DriverOptions(
-                account.map(
-                        directory -> new DriverOptions.ApiServer(address(environment), directory)),
+                account.map(directory -> new ServiceAccount(directory).server(environment)),
                 store.map(location ->
                         new BackupStoreAccess(
                                 key.isEmpty() && NamedStores.isName(location)
@@ -91,18 +103,24 @@ final class CsiOptions {
                 Set.copyOf(allowed),
                 DriverOptions.RESTORE_WAIT,
                 trimEvery,
-                nvmeAuth);
+                nvmeAuth,
+                shareTemplate.map(file ->
+                        new DriverOptions.ShareOptions(
+                                new ServiceAccount(account.orElseThrow()).namespace(),
+                                podTemplate(file))));
     }
 
-    private static URI address(Map<String, String> environment) {
-        String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
-        String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "");
+    private static ObjectNode podTemplate(Path file) {
         try {
-            return new URI("https", null, host, Integer.parseInt(port), null, null, null);
-        } catch (URISyntaxException | NumberFormatException _) {
+            if (Metadata.JSON.readTree(Files.readAllBytes(file)) instanceof ObjectNode template
+                    && template.at("/spec/containers").isArray()) {
+                return template;
+            }
+        } catch (IOException e) {
             throw invalid(
-                    "--service-account needs the API server's address in KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT, as in a pod");
+                    "--share-template: cannot read %s as JSON: %s".formatted(file, Reason.of(e)));
         }
+        throw invalid("--share-template: %s has no spec.containers".formatted(file));
     }
 
     private static StorageException invalid(String message) {

@@ -21,9 +21,11 @@ import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import io.ashlar.ops.csi.node.Cgroups;
 import io.ashlar.ops.csi.node.Disks;
 import io.ashlar.ops.csi.node.FuseDisks;
+import io.ashlar.ops.csi.node.Heartbeats;
 import io.ashlar.ops.csi.node.KernelDisks;
 import io.ashlar.ops.csi.node.Node;
 import io.ashlar.ops.csi.node.NodeKey;
+import io.ashlar.ops.csi.node.NodeService;
 import io.ashlar.ops.csi.node.NvmeDisks;
 import io.ashlar.ops.csi.node.NvmeHost;
 import io.ashlar.ops.csi.node.NvmeNotes;
@@ -34,7 +36,10 @@ import io.ashlar.ops.csi.service.Identity;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.ServiceCapabilities;
+import io.ashlar.ops.csi.service.Sharing;
 import io.ashlar.ops.csi.service.Zones;
+import io.ashlar.ops.csi.share.ShareStore;
+import io.ashlar.ops.csi.share.Shares;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -160,13 +165,14 @@ public final class Driver implements AutoCloseable {
         if (mode != Mode.NODE) {
             OperationLocks locks = new OperationLocks();
             Claims claims = claims(cluster, keys, locks, further, stops);
-            new Volumes(cluster, zones, keys, locks, claims).addTo(methods);
-            new Publishing(cluster, locks).addTo(methods);
+            Sharing sharing = sharing(cluster, further, stops);
+            new Volumes(cluster, zones, keys, locks, claims, sharing).addTo(methods);
+            new Publishing(cluster, locks, sharing).addTo(methods);
             Snapshots snapshots = new Snapshots(cluster, locks);
             snapshots.addTo(methods);
             new GroupSnapshots(cluster, snapshots, locks).addTo(methods);
             new SnapshotMetadata(cluster).addTo(methods);
-            new Listing(cluster).addTo(methods);
+            new Listing(cluster, sharing).addTo(methods);
             new VolumeReplication(cluster, locks).addTo(methods);
             methods.add(
                     "Controller/ControllerGetCapabilities",
@@ -212,7 +218,17 @@ public final class Driver implements AutoCloseable {
                             options.mostVolumes(),
                             () -> zones.ofNode(options.name(), options.zone()));
             Trims trims = trims(options, disks.get(), further, stops);
-            new Node(description, cluster, disks.get(), trims).addTo(methods);
+            Node node = new Node(description, cluster, disks.get(), trims);
+            new NodeService(node, options.notes()).addTo(methods);
+            Heartbeats heartbeats =
+                    new Heartbeats(
+                            cluster,
+                            options.name(),
+                            () -> attachedVolumes(options),
+                            node::releaseIfFenced);
+            stops.add(
+                    Thread.ofPlatform().daemon().name("heartbeats").start(heartbeats::repeat)
+                            ::interrupt);
         }
         return new Driver(rpc.serve(socket, methods), disks, stops);
     }
@@ -227,7 +243,7 @@ public final class Driver implements AutoCloseable {
                 new Restores(cluster, () -> Volumes.newKey(keys), options.restoreWait());
         stops.add(restores::close);
         Optional<Kubernetes> kubernetes =
-                options.kubernetes().map(api -> new KubernetesApi(api.address(), api.account()));
+                options.kubernetes().map(api -> new KubernetesApi(api.connect()));
         kubernetes.ifPresent(api -> {
             ClaimMonitor monitor =
                     new ClaimMonitor(
@@ -238,16 +254,32 @@ public final class Driver implements AutoCloseable {
                 cluster, kubernetes, options.store(), options.allowedRestores(), restores);
     }
 
+    private static List<String> attachedVolumes(NodeOptions node) {
+        return switch (node.way()) {
+            case KERNEL -> KernelDisks.volumes().toList();
+            case FUSE -> FuseDisks.volumes(node.notes()).toList();
+            case NVME -> new NvmeNotes(node.notes()).volumes();
+        };
+    }
+
+    private static Sharing sharing(Cluster cluster, DriverOptions options, List<Runnable> stops) {
+        if (options.shares().isEmpty()) {
+            return Sharing.NONE;
+        }
+        DriverOptions.ShareOptions given = options.shares().get();
+        ShareStore store =
+                new ShareStore(options.kubernetes().orElseThrow().connect(), given.namespace());
+        Shares shares = new Shares(cluster, store, given.podTemplate(), InstantSource.system());
+        stops.add(Thread.ofVirtual().name("shares").start(shares::repeat)::interrupt);
+        return shares;
+    }
+
     private static Trims trims(
             NodeOptions node, Disks disks, DriverOptions options, List<Runnable> stops) {
-        Supplier<List<String>> volumes =
-                () ->
-                        switch (node.way()) {
-                            case KERNEL -> KernelDisks.volumes().toList();
-                            case FUSE -> FuseDisks.volumes(node.notes()).toList();
-                            case NVME -> new NvmeNotes(node.notes()).volumes();
-                        };
-        Trims trims = new Trims(Trims.Host.local(volumes, disks), Trims.Timeouts.DEFAULT);
+        Trims trims =
+                new Trims(
+                        Trims.Host.local(() -> attachedVolumes(node), disks),
+                        Trims.Timeouts.DEFAULT);
         options.trimEvery()
                 .ifPresent(every -> {
                     Runnable task = () -> trims.repeat(Trims.times(every, node.name()));

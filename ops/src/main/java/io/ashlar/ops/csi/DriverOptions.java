@@ -1,8 +1,11 @@
 package io.ashlar.ops.csi;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.ops.action.BackupStoreAccess;
+import io.ashlar.ops.csi.kubernetes.Api;
+import io.ashlar.ops.csi.kubernetes.HttpApi;
 import io.ashlar.ops.csi.node.NodeKey;
 import java.net.URI;
 import java.nio.file.Path;
@@ -11,13 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The driver's options for claims, backups, trims and host keys.
+ * The driver's options for claims, backups, shares, trims and host keys.
  *
  * @param kubernetes the API server from which the controller reads claims
  * @param store the backup store of classes that name none, and the key of all stores
  * @param allowedRestores the permitted restores between namespaces, each as {@code FROM:TO}
  * @param restoreWait how long CreateVolume waits for a restore before it reports its progress
  * @param trimEvery the interval at which the node trims mounted file systems
+ * @param shares present if the controller runs NFS servers; it needs {@code kubernetes}
  */
 @Internal
 public record DriverOptions(
@@ -26,7 +30,8 @@ public record DriverOptions(
         Set<String> allowedRestores,
         Duration restoreWait,
         Optional<Period> trimEvery,
-        NodeKey.Mode nvmeAuth) {
+        NodeKey.Mode nvmeAuth,
+        Optional<ShareOptions> shares) {
 
     /**
      * It is below the default timeout of csi-provisioner, so that the progress reaches the claim.
@@ -40,12 +45,20 @@ public record DriverOptions(
                     Set.of(),
                     RESTORE_WAIT,
                     Optional.empty(),
-                    NodeKey.Mode.OFF);
+                    NodeKey.Mode.OFF,
+                    Optional.empty());
 
     /**
      * A Kubernetes API server.
      *
      * @param account a directory with the files {@code token} and {@code ca.crt}
      */
-    public record ApiServer(URI address, Path account) {}
+    public record ApiServer(URI address, Path account) {
+        public Api connect() {
+            return new HttpApi(address, account);
+        }
+    }
+
+    /** The namespace and the pod template of the NFS servers. */
+    public record ShareOptions(String namespace, ObjectNode podTemplate) {}
 }

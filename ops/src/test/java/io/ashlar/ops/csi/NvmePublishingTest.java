@@ -23,6 +23,7 @@ import io.ashlar.ops.csi.publish.NvmeTarget;
 import io.ashlar.ops.csi.publish.Publishing;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Sharing;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ class NvmePublishingTest {
     private final Methods methods = new Methods();
 
     NvmePublishingTest() {
-        new Publishing(cluster, new OperationLocks()).addTo(methods);
+        new Publishing(cluster, new OperationLocks(), Sharing.NONE).addTo(methods);
     }
 
     private void listen(int port) {

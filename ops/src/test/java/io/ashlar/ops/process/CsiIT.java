@@ -173,6 +173,7 @@ class CsiIT {
                             Optional.of(reading),
                             Map.of());
             assertEquals(Status.FAILED_PRECONDITION, driver.refused("Node/NodeStageVolume", stage));
+            assertFalse(Files.exists(driver.at("node-a.notes/" + torn)), "it is still attached");
             driver.call(
                     "Node/NodeUnstageVolume",
                     new NodeCalls.Leave(torn, stage.staging()),

@@ -85,7 +85,8 @@ class CsiRestoreIT {
                         Set.of(),
                         Duration.ZERO,
                         Optional.empty(),
-                        NodeKey.Mode.OFF));
+                        NodeKey.Mode.OFF,
+                        Optional.empty()));
     }
 
     private JsonNode backup(String... words) {

@@ -49,7 +49,8 @@ final class EmbeddedController implements MetadataClient {
                         Set.of(),
                         Duration.ZERO,
                         Optional.empty(),
-                        NodeKey.Mode.OFF));
+                        NodeKey.Mode.OFF,
+                        Optional.empty()));
     }
 
     EmbeddedController(LocalCluster cluster, DriverOptions options) {

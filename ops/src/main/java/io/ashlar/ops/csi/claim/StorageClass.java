@@ -4,6 +4,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.ops.csi.kubernetes.PersistentVolumes;
 import io.ashlar.ops.csi.service.Requests;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,7 +26,10 @@ public final class StorageClass {
                     .map(VolumeSetting::parameter)
                     .collect(Collectors.toUnmodifiableSet());
     private static final Set<String> PARAMETERS =
-            Stream.of(MUTABLE, Set.of(ENCRYPTED, INSTANT_RESTORE), ClassSchedules.PARAMETERS)
+            Stream.of(
+                            MUTABLE,
+                            Set.of(ENCRYPTED, INSTANT_RESTORE, PersistentVolumes.FAILOVER),
+                            ClassSchedules.PARAMETERS)
                     .flatMap(Set::stream)
                     .collect(Collectors.toUnmodifiableSet());
 
@@ -45,6 +49,7 @@ public final class StorageClass {
         }
         Requests.known(mutable.keySet(), MUTABLE);
         boolean _ = restoresInstantly(parameters);
+        Map<String, String> _ = volumeContext(parameters);
         Map<String, String> all = new HashMap<>(parameters);
         all.putAll(mutable);
         VolumeSettings settings =
@@ -74,6 +79,13 @@ public final class StorageClass {
     /** Whether a restored claim is bound before its data is copied. */
     static boolean restoresInstantly(Map<String, String> parameters) {
         return flag(parameters, INSTANT_RESTORE);
+    }
+
+    /** The attributes that Kubernetes stores in the PersistentVolume. */
+    public static Map<String, String> volumeContext(Map<String, String> parameters) {
+        return flag(parameters, PersistentVolumes.FAILOVER)
+                ? Map.of(PersistentVolumes.FAILOVER, "true")
+                : Map.of();
     }
 
     private static boolean flag(Map<String, String> parameters, String name) {

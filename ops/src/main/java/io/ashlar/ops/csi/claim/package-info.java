@@ -1,7 +1,4 @@
-/**
- * Applies what claims and storage classes request: parameters, schedules and restores. Only this
- * package calls the Kubernetes API.
- */
+/** Applies what claims and storage classes request: parameters, schedules and restores. */
 @Internal
 @NullMarked
 package io.ashlar.ops.csi.claim;

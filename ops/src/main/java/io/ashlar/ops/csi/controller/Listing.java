@@ -22,6 +22,7 @@ import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.Requests;
+import io.ashlar.ops.csi.service.Sharing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +35,10 @@ public final class Listing {
     private static final String AFTER = "after:";
 
     private final ClusterCalls cluster;
+    private final Sharing sharing;
 
-    public Listing(ClusterCalls cluster) {
+    public Listing(ClusterCalls cluster, Sharing sharing) {
+        this.sharing = sharing;
         this.cluster = cluster;
     }
 
@@ -54,9 +57,10 @@ public final class Listing {
                                 true,
                                 VolumeSelection.ALL.after(place(request.from()), request.most()));
         Map<VolumeId, VolumeCondition> conditions = cluster.conditions(page);
+        Map<String, List<String>> shared = sharing.clients();
         List<Known> known = new ArrayList<>();
         for (int i = 0; i < page.volumes().size(); i++) {
-            known.add(known(page.volumes().get(i), page.healthOf(i), conditions));
+            known.add(known(page.volumes().get(i), page.healthOf(i), conditions, shared));
         }
         return new Volumes(known, page.next().isEmpty() ? "" : AFTER + page.next());
     }
@@ -74,13 +78,18 @@ public final class Listing {
         if (found.volumes().isEmpty() || !found.volumes().getFirst().name().equals(name)) {
             throw new CallFailure(Status.NOT_FOUND, "no volume '" + name + "'");
         }
-        return known(found.volumes().getFirst(), found.healthOf(0), cluster.conditions(found));
+        return known(
+                found.volumes().getFirst(),
+                found.healthOf(0),
+                cluster.conditions(found),
+                sharing.clients());
     }
 
     private static Known known(
             VolumeRow volume,
             Optional<VolumeHealth> health,
-            Map<VolumeId, VolumeCondition> conditions) {
+            Map<VolumeId, VolumeCondition> conditions,
+            Map<String, List<String>> shared) {
         return new Known(
                 Optional.of(
                         new Volume(
@@ -91,17 +100,19 @@ public final class Listing {
                                 List.of())),
                 Optional.of(
                         new Volume.Status(
-                                volume.publications().rows().stream()
-                                        .map(Publication::node)
-                                        .filter(node ->
-                                                !node.equals(RewriteRow.NODE)
-                                                        && !node.equals(ReplicationRow.NODE))
-                                        .toList(),
+                                shared.getOrDefault(volume.name(), nodes(volume)),
                                 Optional.of(
                                         Optional.ofNullable(conditions.get(volume.id()))
                                                 .map(known -> condition(volume.policy(), known))
                                                 .orElseGet(() ->
                                                         condition(volume.policy(), health))))));
+    }
+
+    private static List<String> nodes(VolumeRow volume) {
+        return volume.publications().rows().stream()
+                .map(Publication::node)
+                .filter(node -> !node.equals(RewriteRow.NODE) && !node.equals(ReplicationRow.NODE))
+                .toList();
     }
 
     /** Describes the most severe fault that the number of mirrors does not show. */

@@ -47,6 +47,7 @@ import io.ashlar.ops.csi.service.NamedSnapshot;
 import io.ashlar.ops.csi.service.Names;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.Requests;
+import io.ashlar.ops.csi.service.Sharing;
 import io.ashlar.ops.csi.service.Zones;
 import java.util.List;
 import java.util.Map;
@@ -65,13 +66,16 @@ public final class Volumes {
     private final Supplier<MasterKeys> keys;
     private final OperationLocks locks;
     private final Claims claims;
+    private final Sharing sharing;
 
     public Volumes(
             ClusterCalls cluster,
             Zones zones,
             Supplier<MasterKeys> keys,
             OperationLocks locks,
-            Claims claims) {
+            Claims claims,
+            Sharing sharing) {
+        this.sharing = sharing;
         this.claims = claims;
         this.zones = zones;
         this.cluster = cluster;
@@ -95,6 +99,7 @@ public final class Volumes {
     private Created create(CreateVolume wanted) {
         String name = Names.of(Requests.required(wanted.name(), "name"));
         List<Capability> uses = Requests.required(wanted.capabilities());
+        uses.forEach(sharing::check);
         VolumePolicy policy = StorageClass.policy(wanted.parameters(), wanted.mutable());
         List<Volume.Topology> usedFrom = zones.ofVolume(wanted.topology());
         return locks.run(
@@ -118,7 +123,7 @@ public final class Volumes {
                                     new Volume(
                                             made.volume().sizeBytes(),
                                             name,
-                                            Map.of(),
+                                            StorageClass.volumeContext(wanted.parameters()),
                                             wanted.source(),
                                             usedFrom)));
                 });
@@ -286,6 +291,7 @@ public final class Volumes {
                 name,
                 () -> {
                     find(name).ifPresent(view -> checkNotProtected(view.volume()));
+                    sharing.remove(name);
                     claims.cancelRestore(name);
                     temporarySnapshots(name).forEach(each -> cluster.delete(each.name()));
                     try {
@@ -340,7 +346,7 @@ public final class Volumes {
     }
 
     private Expanded grow(ControllerCalls.Expand wanted) {
-        String name = Requests.required(wanted.volume(), "volume_id");
+        String name = Names.volumeOf(Requests.required(wanted.volume(), "volume_id"));
         Range range =
                 wanted.range().orElseThrow(() -> Requests.invalid("'capacity_range' is missing"));
         wanted.capability().ifPresent(use -> Requests.required(Optional.of(use)));
@@ -356,6 +362,10 @@ public final class Volumes {
                                         .formatted(name, new ByteSize(has)));
                     }
                     cluster.grow(name, size); // even if unchanged: nodes may not know the size yet
+                    if (wanted.capability().filter(Sharing::isNeeded).isPresent()) {
+                        sharing.grow(name, size);
+                        return new Expanded(size, false);
+                    }
                     // Also for raw block volumes: a loop device does not follow its file or disk.
                     return new Expanded(size, true);
                 });
@@ -369,7 +379,8 @@ public final class Volumes {
         VolumePolicy policy = view(name).volume().policy();
         Optional<String> problem =
                 request.capabilities().stream()
-                        .flatMap(use -> Requests.problem(use).stream())
+                        .flatMap(use ->
+                                Requests.problem(use).or(() -> sharing.problem(use)).stream())
                         .findFirst()
                         .or(() -> problem(policy, request.mutable()));
         return problem.isPresent()

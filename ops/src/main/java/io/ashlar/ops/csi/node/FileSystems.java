@@ -117,11 +117,20 @@ final class FileSystems {
     /** Bind-mounts a directory or a device node. */
     static void bind(Path from, Path at, boolean readOnly) {
         if (Files.isDirectory(from)) {
-            directory(at);
+            bindDirectory(from, at, readOnly);
         } else {
             Optional.ofNullable(at.getParent()).ifPresent(FileSystems::directory);
             file(at);
+            bindExisting(from, at, readOnly);
         }
+    }
+
+    static void bindDirectory(Path from, Path at, boolean readOnly) {
+        directory(at);
+        bindExisting(from, at, readOnly);
+    }
+
+    private static void bindExisting(Path from, Path at, boolean readOnly) {
         // Bind and set read-only in one call, so that no writable mount exists between two calls.
         Tool.Ended bound =
                 MOUNT.end("-o", readOnly ? "bind,ro" : "bind", from.toString(), at.toString());
@@ -153,7 +162,7 @@ final class FileSystems {
         UNMOUNT.run("--lazy", at.toString());
     }
 
-    private static void directory(Path at) {
+    static void directory(Path at) {
         try {
             Files.createDirectories(at);
         } catch (IOException e) {

@@ -12,7 +12,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import io.ashlar.ops.csi.message.NodeCalls.Expand;
 import io.ashlar.ops.csi.message.NodeCalls.Expanded;
 import io.ashlar.ops.csi.message.NodeCalls.Info;
@@ -23,14 +22,14 @@ import io.ashlar.ops.csi.message.NodeCalls.Stats;
 import io.ashlar.ops.csi.message.NodeCalls.Usages;
 import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.message.Volume.Topology;
+import io.ashlar.ops.csi.nfs.ShareLayout;
 import io.ashlar.ops.csi.node.Disks.Disk;
 import io.ashlar.ops.csi.node.MountTable.Mounted;
 import io.ashlar.ops.csi.publish.Publishing;
 import io.ashlar.ops.csi.service.ClusterCalls;
-import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.Names;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.Requests;
-import io.ashlar.ops.csi.service.ServiceCapabilities;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -38,14 +37,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The CSI Node service. Staging attaches a volume and, unless it is a raw block volume, mounts it
- * at the staging path. Publishing bind-mounts it at the workload's path.
+ * The Node calls for volumes that are attached as block devices. Staging attaches a volume and,
+ * unless it is a raw block volume, mounts it at the staging path. Publishing bind-mounts it at the
+ * workload's path.
  */
 public final class Node {
 
@@ -78,19 +79,12 @@ public final class Node {
         this.reservations = new DeviceReservations(disks);
     }
 
-    public void addTo(Methods methods) {
-        methods.add("Node/NodeGetInfo", Nothing.class, _ -> info());
-        methods.add("Node/NodeGetCapabilities", Nothing.class, _ -> ServiceCapabilities.ofNode());
-        methods.add("Node/NodeStageVolume", Stage.class, this::stage);
-        methods.add("Node/NodeUnstageVolume", Leave.class, this::unstage);
-        methods.add("Node/NodePublishVolume", Publish.class, this::publish);
-        methods.add("Node/NodeUnpublishVolume", Leave.class, this::unpublish);
-        methods.add("Node/NodeGetVolumeStats", Stats.class, this::stats);
-        methods.add("Node/NodeExpandVolume", Expand.class, this::expand);
+    Info info() {
+        return new Info(here.id(), here.mostVolumes(), here.topology().get());
     }
 
-    private Info info() {
-        return new Info(here.id(), here.mostVolumes(), here.topology().get());
+    private static String volume(String id) {
+        return Names.volumeOf(Requests.required(id, "volume_id"));
     }
 
     private VolumeRow row(String volume) {
@@ -107,8 +101,8 @@ public final class Node {
 
     // ---- staging ----
 
-    private Done stage(Stage request) {
-        String volume = Requests.required(request.volume(), "volume_id");
+    Done stage(Stage request) {
+        String volume = volume(request.volume());
         Path staging = Path.of(Requests.required(request.staging(), "staging_target_path"));
         Capability capability = Requests.required(request.capability());
         VolumeRow row = row(volume);
@@ -124,13 +118,38 @@ public final class Node {
         return locks.run(
                 volume,
                 () -> {
+                    boolean fresh = disks.find(volume).isEmpty();
                     Path device = attached(row, export, request.published(), readOnly, staging);
-                    if (capability.mount().isPresent()) {
+                    if (capability.mount().isEmpty()) {
+                        return new Done();
+                    }
+                    try {
                         reservations.during(
                                 volume, device, () -> mount(device, staging, capability, readOnly));
+                        if (!Names.isOfNfsServer(request.volume())) {
+                            showOnlyExport(device, staging, readOnly);
+                        }
+                    } catch (StorageException | CallFailure e) {
+                        if (fresh) {
+                            undoStaging(volume, device, staging);
+                        }
+                        throw e;
                     }
                     return new Done();
                 });
+    }
+
+    /** The kubelet does not unstage a volume whose staging has failed, so its device would stay. */
+    private void undoStaging(String volume, Path device, Path staging) {
+        try {
+            if (MountTable.read().at(staging).filter(mount -> mount.isOf(device)).isPresent()) {
+                FileSystems.clear(staging);
+            }
+            disks.detach(volume);
+            reservations.releaseUnused();
+        } catch (StorageException e) {
+            LOG.warn("volume '{}' stays attached: {}", volume, e.getMessage());
+        }
     }
 
     private Path attached(
@@ -153,6 +172,10 @@ public final class Node {
 
     /** Detaches the device of a revoked publication. Its writes no longer reach the volume. */
     private void detachRevoked(String volume, Disk old) {
+        detachRevoked(volume, old, _ -> true);
+    }
+
+    private void detachRevoked(String volume, Disk old, Predicate<Path> unmounted) {
         // The mount of a device node keeps its reservation, until its workload has ended.
         List<Path> mountPoints =
                 disks.removesDevices()
@@ -162,7 +185,7 @@ public final class Node {
         boolean same = !disks.removesDevices() || disks.find(volume).equals(Optional.of(old));
         detach(volume, old);
         if (same) {
-            mountPoints.forEach(FileSystems::unmountLazily);
+            mountPoints.stream().filter(unmounted).forEach(FileSystems::unmountLazily);
         }
     }
 
@@ -179,6 +202,31 @@ public final class Node {
         return Stream.concat(Stream.of(device), LoopDevices.findReadOnlyOver(device).stream())
                 .flatMap(each -> mounts.mountPointsOf(each).stream())
                 .toList();
+    }
+
+    /**
+     * Detaches a volume if this node is fenced, without waiting for the kubelet. That unmounts only
+     * after the pod's processes have exited, which their blocked requests prevent.
+     */
+    public void releaseIfFenced(String volume) {
+        Optional<Disk> disk = disks.find(volume).filter(found -> fenced(volume, found));
+        if (disk.isEmpty()) {
+            return;
+        }
+        LOG.warn("this node is fenced from volume '{}'; detaching it", volume);
+        unmounting(
+                volume,
+                _ -> {
+                    if (disks.find(volume).equals(disk)) {
+                        // A container that restarts must find its failed file system, and not an
+                        // empty
+                        // directory of the node.
+                        List<Path> fileSystems =
+                                MountTable.read().fileSystemsOf(disk.get().device());
+                        detachRevoked(volume, disk.get(), at -> !fileSystems.contains(at));
+                    }
+                    return new Done();
+                });
     }
 
     /** Detaches the volume if this node is fenced, so that blocked requests fail. */
@@ -227,6 +275,18 @@ public final class Node {
         growFileSystem(device);
     }
 
+    /**
+     * Gives the pods of a copy of a shared volume the files that the NFS clients saw. This is
+     * decided only while no pod has the file system, because a pod could replace the directory with
+     * a link between the check and the mount.
+     */
+    private static void showOnlyExport(Path device, Path staging, boolean readOnly) {
+        ShareLayout layout = new ShareLayout(staging);
+        if (layout.exists() && MountTable.read().fileSystemsOf(device).equals(List.of(staging))) {
+            FileSystems.bindDirectory(layout.export(), staging, readOnly);
+        }
+    }
+
     /** Grows the file system on a device through one of its writable mounts, if it has one. */
     private static void growFileSystem(Path device) {
         MountTable.read().rows().stream()
@@ -246,8 +306,8 @@ public final class Node {
                 });
     }
 
-    private Done unstage(Leave request) {
-        String volume = Requests.required(request.volume(), "volume_id");
+    Done unstage(Leave request) {
+        String volume = volume(request.volume());
         Path staging = Path.of(Requests.required(request.path(), "staging_target_path"));
         return unmounting(
                 volume,
@@ -302,8 +362,8 @@ public final class Node {
 
     // ---- publishing ----
 
-    private Done publish(Publish request) {
-        String volume = Requests.required(request.volume(), "volume_id");
+    Done publish(Publish request) {
+        String volume = volume(request.volume());
         Path target = Path.of(Requests.required(request.target(), "target_path"));
         Capability capability = Requests.required(request.capability());
         if (request.staging().isEmpty()) {
@@ -339,7 +399,7 @@ public final class Node {
         }
         checkExclusive(device, staging, capability);
         if (block) {
-            reservations.bindNode(request.volume(), device, exposed, target, readOnly);
+            reservations.bindNode(volume(request.volume()), device, exposed, target, readOnly);
         } else if (mounts.at(staging).filter(mount -> mount.isOf(device)).isPresent()) {
             FileSystems.bind(staging, target, readOnly);
         } else {
@@ -356,7 +416,7 @@ public final class Node {
         return disk.get().device();
     }
 
-    private static CallFailure notStaged(String volume) {
+    static CallFailure notStaged(String volume) {
         return new CallFailure(
                 Status.FAILED_PRECONDITION, "volume '" + volume + "' is not staged on this node");
     }
@@ -381,8 +441,8 @@ public final class Node {
         }
     }
 
-    private Done unpublish(Leave request) {
-        String volume = Requests.required(request.volume(), "volume_id");
+    Done unpublish(Leave request) {
+        String volume = volume(request.volume());
         Path target = Path.of(Requests.required(request.path(), "target_path"));
         return unmounting(
                 volume,
@@ -397,8 +457,8 @@ public final class Node {
 
     // ---- statistics and expansion ----
 
-    private Usages stats(Stats request) {
-        String volume = Requests.required(request.volume(), "volume_id");
+    Usages stats(Stats request) {
+        String volume = volume(request.volume());
         Path path = Path.of(Requests.required(request.path(), "volume_path"));
         if (disks.isLost(volume)) {
             return new Usages(
@@ -431,8 +491,8 @@ public final class Node {
                                 "volume '%s' is not mounted at %s".formatted(volume, path)));
     }
 
-    private Expanded expand(Expand request) {
-        String volume = Requests.required(request.volume(), "volume_id");
+    Expanded expand(Expand request) {
+        String volume = volume(request.volume());
         Path path = Path.of(Requests.required(request.path(), "volume_path"));
         return locks.run(
                 volume,

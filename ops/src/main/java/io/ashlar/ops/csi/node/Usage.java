@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 /** Reads the size and usage of an attached volume. */
 final class Usage {
 
+    static final String FORMAT = "--format=%S %b %f %a %c %d";
+
     private static final int BYTES = 1;
     private static final int INODES = 2;
 
@@ -23,13 +25,13 @@ final class Usage {
         if (!Files.isDirectory(path)) {
             return ofSize(size(device));
         }
+        return parse(STAT.run("--file-system", FORMAT, path.toString()));
+    }
+
+    /** Parses what {@code stat --file-system} prints with {@link #FORMAT}. */
+    static List<NodeCalls.Usage> parse(String output) {
         long[] fields =
-                Stream.of(
-                                STAT.run("--file-system", "--format=%S %b %f %a %c %d", "" + path)
-                                        .strip()
-                                        .split(" ", -1))
-                        .mapToLong(Long::parseLong)
-                        .toArray();
+                Stream.of(output.strip().split(" ", -1)).mapToLong(Long::parseLong).toArray();
         long unit = fields[0];
         long blocks = fields[1];
         long free = fields[2];

@@ -13,8 +13,10 @@ import io.ashlar.ops.csi.message.ControllerCalls.Published;
 import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.Names;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.Requests;
+import io.ashlar.ops.csi.service.Sharing;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,8 +40,10 @@ public final class Publishing {
 
     private final ClusterCalls cluster;
     private final OperationLocks locks;
+    private final Sharing sharing;
 
-    public Publishing(ClusterCalls cluster, OperationLocks locks) {
+    public Publishing(ClusterCalls cluster, OperationLocks locks, Sharing sharing) {
+        this.sharing = sharing;
         this.cluster = cluster;
         this.locks = locks;
     }
@@ -69,13 +73,28 @@ public final class Publishing {
     }
 
     private Published publish(Publish wanted) {
-        String volume = Requests.required(wanted.volume(), "volume_id");
+        String volume = Names.volumeOf(Requests.required(wanted.volume(), "volume_id"));
         String node = Requests.required(wanted.node(), "node_id");
         Capability use = Requests.required(wanted.capability());
         boolean readOnly = wanted.readOnly() || use.mode().readOnly();
-        if (!node.startsWith(NODE) && !NodeNqn.isNodeId(node)) {
-            throw new CallFailure(
-                    Status.NOT_FOUND, "'" + node + "' is not a node id of this driver");
+        String name =
+                nodeName(node)
+                        .orElseThrow(() ->
+                                new CallFailure(
+                                        Status.NOT_FOUND,
+                                        "'" + node + "' is not a node id of this driver"));
+        sharing.check(use);
+        if (Sharing.isNeeded(use)) {
+            return locks.run(
+                    volume + "/" + name,
+                    () ->
+                            new Published(
+                                    sharing.publish(
+                                            volume,
+                                            name,
+                                            node,
+                                            use.mount().orElseThrow(),
+                                            readOnly)));
         }
         return locks.run(
                 volume,
@@ -88,13 +107,23 @@ public final class Publishing {
                     }
                     String export =
                             publication(volume).publish(node, readOnly, use.mode().manyNodes());
-                    cluster.awaitServed(volume, export, node.substring(NODE.length()));
+                    cluster.awaitServed(volume, export, name);
                     return new Published(Map.of(EXPORT, export));
                 });
     }
 
     private Done unpublish(Unpublish wanted) {
-        String volume = Requests.required(wanted.volume(), "volume_id");
+        String volume = Names.volumeOf(Requests.required(wanted.volume(), "volume_id"));
+        Optional<String> node =
+                Optional.of(wanted.node())
+                        .filter(id -> !id.isEmpty())
+                        .map(id -> nodeName(id).orElse(id));
+        // The publication of a shared volume belongs to its NFS server, which may run on this node.
+        if (!Names.isOfNfsServer(wanted.volume())
+                && locks.run(
+                        volume + "/" + node.orElse(""), () -> sharing.unpublish(volume, node))) {
+            return new Done();
+        }
         return locks.run(
                 volume,
                 () -> {
@@ -108,6 +137,13 @@ public final class Publishing {
                     }
                     return new Done();
                 });
+    }
+
+    /** The name of the node with this id; empty if it is not an id of this driver. */
+    public static Optional<String> nodeName(String id) {
+        return id.startsWith(NODE)
+                ? Optional.of(id.substring(NODE.length()))
+                : NodeNqn.nodeName(id);
     }
 
     /** A node has one id for each protocol, and may have changed its protocol since publishing. */

@@ -18,6 +18,7 @@ public final class Names {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final String OF_SOURCE = "csi-source-";
     private static final String OF_GROUP = "csi-group-";
+    private static final String OF_NFS_SERVER = "+server";
     private static final int DIGEST_BYTES = 20;
 
     private Names() {}
@@ -52,6 +53,23 @@ public final class Names {
     /** Whether a snapshot is a temporary one that was taken to clone a volume. */
     public static boolean isOfSource(String snapshot) {
         return snapshot.startsWith(OF_SOURCE);
+    }
+
+    /**
+     * The CSI id under which the NFS server of a shared volume uses it. Kubernetes could not tell
+     * the server from the clients if both used one id. No volume has such a name.
+     */
+    public static String ofNfsServer(String volume) {
+        return volume + OF_NFS_SERVER;
+    }
+
+    public static boolean isOfNfsServer(String id) {
+        return id.endsWith(OF_NFS_SERVER);
+    }
+
+    /** The volume that a CSI id refers to. */
+    public static String volumeOf(String id) {
+        return isOfNfsServer(id) ? id.substring(0, id.length() - OF_NFS_SERVER.length()) : id;
     }
 
     private static String digest(String text) {

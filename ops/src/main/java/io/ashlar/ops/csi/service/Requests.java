@@ -63,10 +63,9 @@ public final class Requests {
         if (!fs.isEmpty() && !FILE_SYSTEMS.contains(fs)) {
             return Optional.of("file system '" + fs + "' is not supported; use ext4 or xfs");
         }
-        if (wanted.mount().isPresent() && wanted.mode().manyNodes() && !wanted.mode().readOnly()) {
+        if (wanted.mount().isPresent() && wanted.mode() == AccessMode.MULTI_NODE_SINGLE_WRITER) {
             return Optional.of(
-                    "ext4 and xfs cannot be mounted read-write on several nodes; use volumeMode"
-                            + " Block");
+                    "a file system cannot have one writer and readers on other nodes; use ReadWriteMany");
         }
         return Optional.empty();
     }

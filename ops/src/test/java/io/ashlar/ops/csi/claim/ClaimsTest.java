@@ -40,6 +40,7 @@ import io.ashlar.ops.csi.service.Identity;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.NamedSnapshot;
 import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Sharing;
 import io.ashlar.ops.csi.service.Zones;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
@@ -100,7 +101,7 @@ class ClaimsTest {
         client.on(Command.class).answer(this::submitOrFail);
         client.on(Query.ShowVolume.class).before(_ -> concurrent.ifPresent(catalog::submit));
         api = new FakeApiServer(account);
-        kubernetes = new KubernetesApi(api.address().address(), account);
+        kubernetes = new KubernetesApi(api.address().connect());
         monitor = newMonitor();
     }
 
@@ -145,7 +146,13 @@ class ClaimsTest {
                         store,
                         Set.of("prod:shop", "shop:test"),
                         restores);
-        new Volumes(cluster, new Zones(cluster, false), () -> MasterKeys.NONE, locks, claims)
+        new Volumes(
+                        cluster,
+                        new Zones(cluster, false),
+                        () -> MasterKeys.NONE,
+                        locks,
+                        claims,
+                        Sharing.NONE)
                 .addTo(methods);
         methods.call("csi.v1.Controller/" + method, Messages.encode(request));
     }

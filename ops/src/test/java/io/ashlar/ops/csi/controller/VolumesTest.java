@@ -29,6 +29,7 @@ import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Sharing;
 import io.ashlar.ops.csi.service.Zones;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
@@ -59,7 +60,8 @@ class VolumesTest {
                         new Zones(cluster, false),
                         () -> MasterKeys.NONE,
                         new OperationLocks(),
-                        claims)
+                        claims,
+                        Sharing.NONE)
                 .addTo(methods);
         SOURCES.stream().flatMap(id -> SnapshotName.of(id).stream()).forEach(cluster::take);
     }

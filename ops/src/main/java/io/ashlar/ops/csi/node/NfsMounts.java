@@ -1,0 +1,223 @@
+package io.ashlar.ops.csi.node;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.message.ControllerCalls.Done;
+import io.ashlar.ops.csi.message.NodeCalls.Expand;
+import io.ashlar.ops.csi.message.NodeCalls.Expanded;
+import io.ashlar.ops.csi.message.NodeCalls.Leave;
+import io.ashlar.ops.csi.message.NodeCalls.Publish;
+import io.ashlar.ops.csi.message.NodeCalls.Stage;
+import io.ashlar.ops.csi.message.NodeCalls.Stats;
+import io.ashlar.ops.csi.message.NodeCalls.Usages;
+import io.ashlar.ops.csi.message.Volume;
+import io.ashlar.ops.csi.nfs.MountOptions;
+import io.ashlar.ops.csi.nfs.NfsServer;
+import io.ashlar.ops.csi.nfs.Share;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.Requests;
+import io.ashlar.ops.tool.Tool;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The Node calls for the clients of shared volumes. Staging mounts the share with the kernel's NFS
+ * client, and publishing bind-mounts it. A hard mount blocks while its server is away, so every
+ * program that could block has a timeout.
+ */
+final class NfsMounts {
+
+    private static final String TYPE = "nfs4";
+
+    /**
+     * It is below the kubelet's timeout of two minutes, so that the cause reaches the pod's events.
+     */
+    private static final Duration SERVER_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final Duration PROGRAM_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+    /** The exit code after SIGKILL. */
+    private static final int KILLED = 128 + 9;
+
+    /**
+     * Linux names an NFS client after the host name of the process that mounts. Anyone who can
+     * reach the server and guess that name can end the client's locks, so the name is random.
+     */
+    private static final String WITH_HOST_NAME = "hostname \"$0\"; exec \"$@\"";
+
+    private static final Tool TIMEOUT = new Tool("timeout", "coreutils");
+
+    private final OperationLocks locks = new OperationLocks();
+
+    static boolean isMounted(Path at) {
+        return MountTable.read().at(at).filter(mount -> mount.fsType().equals(TYPE)).isPresent();
+    }
+
+    private static Tool.Ended run(String... command) {
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of("--signal=KILL", Long.toString(PROGRAM_TIMEOUT.toSeconds())));
+        arguments.addAll(List.of(command));
+        return TIMEOUT.end(arguments.toArray(String[]::new));
+    }
+
+    Done stage(Stage request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path staging = Path.of(Requests.required(request.staging(), "staging_target_path"));
+        List<String> flags =
+                Requests.required(request.capability())
+                        .mount()
+                        .map(Capability.Mount::flags)
+                        .orElse(List.of());
+        String address = Share.normalize(request.published().getOrDefault(NfsServer.ADDRESS, ""));
+        return locks.run(
+                volume,
+                () -> {
+                    if (!isMounted(staging)) {
+                        FileSystems.directory(staging);
+                        mount(volume, address, staging, MountOptions.ofClient(flags, address));
+                    }
+                    return new Done();
+                });
+    }
+
+    /**
+     * The server may still be starting, or not know this node yet. The kernel needs no mount.nfs.
+     */
+    private static void mount(String volume, String address, Path at, List<String> options) {
+        String source =
+                (address.contains(":") ? "[" + address + "]" : address) + ":" + NfsServer.PATH;
+        long begun = System.nanoTime();
+        while (true) {
+            Tool.Ended ended =
+                    run(
+                            "unshare",
+                            "--uts",
+                            "sh",
+                            "-ec",
+                            WITH_HOST_NAME,
+                            "ashlar-" + UUID.randomUUID(),
+                            "mount",
+                            "--internal-only",
+                            "-t",
+                            TYPE,
+                            "-o",
+                            String.join(",", options),
+                            source,
+                            at.toString());
+            if (ended.code() == 0 || isMounted(at)) {
+                return;
+            }
+            if (ended.output().contains("unknown filesystem type")
+                    || ended.output().contains("Protocol not supported")) {
+                throw new CallFailure(
+                        Status.FAILED_PRECONDITION,
+                        "this node's kernel has no NFS 4.1 client, which a ReadWriteMany file system needs: install the module, and run 'modprobe nfsv4'");
+            }
+            if (System.nanoTime() - begun > SERVER_TIMEOUT.toNanos()) {
+                throw new StorageException(
+                        ErrorCode.UNAVAILABLE,
+                        "cannot mount volume '%s' from its NFS server %s; see the events of its claim: %s"
+                                .formatted(
+                                        volume,
+                                        source,
+                                        ended.code() == KILLED
+                                                ? "no answer"
+                                                : ended.output().strip()));
+            }
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
+    }
+
+    Done publish(Publish request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path target = Path.of(Requests.required(request.target(), "target_path"));
+        boolean readOnly =
+                request.readOnly() || Requests.required(request.capability()).mode().readOnly();
+        Path staging = Path.of(request.staging());
+        return locks.run(
+                volume,
+                () -> {
+                    if (!isMounted(staging)) {
+                        throw Node.notStaged(volume);
+                    }
+                    if (!isMounted(target)) {
+                        FileSystems.bindDirectory(staging, target, readOnly);
+                    } else if (readOnly && !MountTable.read().at(target).orElseThrow().readOnly()) {
+                        throw new CallFailure(
+                                Status.ALREADY_EXISTS,
+                                target + " is already mounted with another mode");
+                    }
+                    return new Done();
+                });
+    }
+
+    /** Unstages or unpublishes. No data is lost, because NFS flushes a file when it is closed. */
+    Done unmount(Leave request) {
+        Path path = Path.of(request.path());
+        return locks.run(
+                request.volume(),
+                () -> {
+                    if (isMounted(path)) {
+                        Tool.Ended ended =
+                                run(
+                                        "umount",
+                                        "--internal-only",
+                                        "--no-canonicalize",
+                                        path.toString());
+                        if (ended.code() == KILLED && isMounted(path)) {
+                            ended =
+                                    run(
+                                            "umount",
+                                            "--internal-only",
+                                            "--no-canonicalize",
+                                            "--lazy",
+                                            path.toString());
+                        }
+                        if (isMounted(path)) {
+                            throw ended.failure("umount");
+                        }
+                    }
+                    FileSystems.clear(path);
+                    return new Done();
+                });
+    }
+
+    Usages stats(Stats request) {
+        Path path = mounted(request.volume(), request.path());
+        Tool.Ended ended = run("stat", "--file-system", Usage.FORMAT, path.toString());
+        if (ended.code() == 0) {
+            return new Usages(
+                    Usage.parse(ended.output()),
+                    Optional.of(new Volume.Condition(false, "the NFS server answers")));
+        }
+        String cause =
+                ended.code() == KILLED
+                        ? "the NFS server does not answer"
+                        : "the NFS server refuses this node: " + ended.output().strip();
+        return new Usages(Usage.ofSize(0), Optional.of(new Volume.Condition(true, cause)));
+    }
+
+    /** The server's node grows the file system. */
+    Expanded expand(Expand request) {
+        mounted(request.volume(), request.path());
+        return new Expanded(0);
+    }
+
+    private static Path mounted(String volume, String path) {
+        if (!isMounted(Path.of(path))) {
+            throw new CallFailure(
+                    Status.NOT_FOUND, "volume '%s' is not mounted at %s".formatted(volume, path));
+        }
+        return Path.of(path);
+    }
+}

@@ -1,0 +1,69 @@
+package io.ashlar.ops.csi.service;
+
+import io.ashlar.ops.csi.message.AccessMode;
+import io.ashlar.ops.csi.message.Capability;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What the Controller calls do for file systems that several nodes write, which one NFS server
+ * shares among them. Thread-safe.
+ */
+public interface Sharing {
+
+    /** That of a controller that runs no NFS servers. */
+    Sharing NONE = new Sharing() {};
+
+    /** Whether a capability asks for a shared file system. */
+    static boolean isNeeded(Capability use) {
+        return use.mount().isPresent() && use.mode() == AccessMode.MULTI_NODE_MULTI_WRITER;
+    }
+
+    /** Why a volume cannot be shared with this file system and its options; empty if it can. */
+    default Optional<String> mountProblem(Capability.Mount mount) {
+        return Optional.of(
+                "ReadWriteMany file systems are turned off: set the chart's value share.enabled, or use volumeMode Block");
+    }
+
+    /** Why the controller cannot serve a capability that is otherwise valid; empty if it can. */
+    default Optional<String> problem(Capability use) {
+        return use.mount().filter(_ -> isNeeded(use)).flatMap(this::mountProblem);
+    }
+
+    /** Refuses a capability that has a {@link #problem}. */
+    default void check(Capability use) {
+        Optional<String> problem = problem(use);
+        if (problem.isPresent()) {
+            throw Requests.invalid(problem.get());
+        }
+    }
+
+    /**
+     * Lets a node mount the volume, and returns the publish context. The server may start later.
+     */
+    default Map<String, String> publish(
+            String volume, String node, String nodeId, Capability.Mount mount, boolean readOnly) {
+        throw Requests.invalid(mountProblem(mount).orElseThrow());
+    }
+
+    /**
+     * Returns when the volume's NFS server refuses a node, or all if none is named.
+     *
+     * @return false if the volume is not shared now
+     */
+    default boolean unpublish(String volume, Optional<String> node) {
+        return false;
+    }
+
+    /** Returns the ids of the nodes that may mount each volume that is shared now. */
+    default Map<String, List<String>> clients() {
+        return Map.of();
+    }
+
+    /** Grows the file system of a volume that has grown, if it is shared now. */
+    default void grow(String volume, long bytes) {}
+
+    /** Removes what is left of the NFS server of a volume that is to be deleted. */
+    default void remove(String volume) {}
+}

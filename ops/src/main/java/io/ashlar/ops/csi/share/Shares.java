@@ -1,0 +1,298 @@
+package io.ashlar.ops.csi.share;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.csi.kubernetes.Kind;
+import io.ashlar.ops.csi.kubernetes.LostNode;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.nfs.MountOptions;
+import io.ashlar.ops.csi.nfs.NfsServer;
+import io.ashlar.ops.csi.nfs.Share;
+import io.ashlar.ops.csi.service.Sharing;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a volume's NFS server for its first node, and removes it after its last. No call waits for
+ * a server to start or stop, because that needs the attacher, which made the call.
+ */
+public final class Shares implements Sharing {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Shares.class);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration CHANGE_INTERVAL = Duration.ofSeconds(1);
+    private static final int LOCKS = 64;
+
+    private final MetadataRequests metadata;
+    private final ShareStore store;
+    private final ServerObjects servers;
+    private final InstantSource clock;
+    private final List<ReentrantLock> locks =
+            Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
+
+    /** The volumes whose servers are being removed, or may not have their latest clients yet. */
+    private final Set<String> changing = ConcurrentHashMap.newKeySet();
+
+    public Shares(
+            MetadataRequests metadata,
+            ShareStore store,
+            ObjectNode podTemplate,
+            InstantSource clock) {
+        this.metadata = metadata;
+        this.store = store;
+        this.servers = new ServerObjects(store, podTemplate);
+        this.clock = clock;
+    }
+
+    private <T> T locked(String volume, Supplier<T> work) {
+        ReentrantLock lock = locks.get(Math.floorMod(volume.hashCode(), LOCKS));
+        lock.lock();
+        try {
+            return work.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public Optional<String> mountProblem(Capability.Mount mount) {
+        return mount.fsType().equals("xfs")
+                ? Optional.of(
+                        "a ReadWriteMany file system must be ext4, because the NFS file handles of xfs would not survive a failover")
+                : MountOptions.problem(mount.flags());
+    }
+
+    @Override
+    public Map<String, String> publish(
+            String volume, String node, String nodeId, Capability.Mount mount, boolean readOnly) {
+        long bytes = metadata.volume(volume).volume().sizeBytes();
+        return locked(
+                volume,
+                () -> {
+                    Optional<ShareStore.Stored> old = store.read(volume);
+                    if (old.isPresent() && old.get().share().clients().isEmpty()) {
+                        if (!servers.delete(volume)) {
+                            throw stillStopping(volume);
+                        }
+                        old = Optional.empty();
+                    }
+                    long now = clock.millis();
+                    Share before =
+                            old.map(ShareStore.Stored::share)
+                                    .orElseGet(() ->
+                                            new Share(
+                                                    volume,
+                                                    now,
+                                                    now,
+                                                    "",
+                                                    MountOptions.ofServer(mount.flags()),
+                                                    Map.of()));
+                    Share next = admit(before, node, nodeId, readOnly);
+                    Share share =
+                            servers.create(
+                                    old.isPresent()
+                                            ? store.replace(old.get(), next)
+                                            : store.create(next),
+                                    bytes);
+                    if (old.isPresent()) {
+                        changing.add(volume);
+                    }
+                    return Map.of(NfsServer.ADDRESS, share.address());
+                });
+    }
+
+    private Share admit(Share share, String node, String nodeId, boolean readOnly) {
+        Share.Client known = share.clients().get(node);
+        if (known != null) {
+            if (known.readOnly() != readOnly) {
+                throw new StorageException(
+                        ErrorCode.ALREADY_EXISTS,
+                        "volume '%s' is published to '%s' with other access"
+                                .formatted(share.volume(), node));
+            }
+            return withCurrentAddresses(share, node, known);
+        }
+        // The attacher repeats the call for a node whose attachment a failover has not yet
+        // released.
+        if (store.api().get(Kind.NODE.named("", node)).filter(LostNode::isMarked).isPresent()) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE, "node '" + node + "' is lost, and has not returned");
+        }
+        List<String> addresses = addresses(node);
+        if (addresses.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "the addresses of node '%s' are unknown: its node plugin has sent no heartbeat to the metadata group"
+                            .formatted(node));
+        }
+        return share.with(node, nodeId, readOnly, addresses);
+    }
+
+    private List<String> addresses(String node) {
+        return metadata.ask(new Query.ShowNode(node, List.of()), Answer.NodeState.class)
+                .addresses();
+    }
+
+    /** A new leader knows no addresses until the next heartbeat. */
+    private Share withCurrentAddresses(Share share, String node, Share.Client known) {
+        List<String> addresses = addresses(node);
+        return addresses.isEmpty()
+                ? share
+                : share.with(node, known.nodeId(), known.readOnly(), addresses);
+    }
+
+    @Override
+    public boolean unpublish(String volume, Optional<String> node) {
+        changing.add(volume);
+        boolean shared = store.revoke(volume, (name, _) -> node.orElse(name).equals(name));
+        changing.add(volume); // a check may have run just before the change
+        return shared;
+    }
+
+    @Override
+    public Map<String, List<String>> clients() {
+        Map<String, List<String>> clients = new HashMap<>();
+        for (ObjectNode configMap : store.configMaps()) {
+            attempt(() -> {
+                Share share = ShareStore.Stored.of(configMap).share();
+                clients.put(
+                        share.volume(),
+                        share.clients().values().stream().map(Share.Client::nodeId).toList());
+            });
+        }
+        return clients;
+    }
+
+    @Override
+    public void grow(String volume, long bytes) {
+        if (!locked(volume, () -> servers.grow(volume, bytes))) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "volume '%s' has grown, and its file system has not yet: see the claim %s"
+                            .formatted(volume, store.ref(Kind.CLAIM, volume)));
+        }
+    }
+
+    @Override
+    public void remove(String volume) {
+        boolean gone =
+                locked(
+                        volume,
+                        () -> {
+                            Optional<Share> share = store.find(volume);
+                            if (share.isPresent() && !share.get().clients().isEmpty()) {
+                                throw new StorageException(
+                                        ErrorCode.IN_USE,
+                                        "volume '%s' is shared with %s"
+                                                .formatted(volume, share.get().clients().keySet()));
+                            }
+                            return (share.isEmpty()
+                                            && store.api()
+                                                    .get(store.ref(Kind.PERSISTENT_VOLUME, volume))
+                                                    .isEmpty())
+                                    || servers.delete(volume);
+                        });
+        if (!gone) {
+            throw stillStopping(volume);
+        }
+    }
+
+    private StorageException stillStopping(String volume) {
+        changing.add(volume);
+        return new StorageException(
+                ErrorCode.UNAVAILABLE,
+                "the NFS server %s of volume '%s' is still stopping"
+                        .formatted(store.ref(Kind.POD, volume), volume));
+    }
+
+    /** Checks the shares until the thread is interrupted. */
+    public void repeat() {
+        try {
+            while (true) {
+                checkAll();
+                long begun = System.nanoTime();
+                while (System.nanoTime() - begun < CHECK_INTERVAL.toNanos()) {
+                    Thread.sleep(CHANGE_INTERVAL);
+                    List.copyOf(changing).forEach(volume -> attempt(() -> advance(volume)));
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Finishes interrupted calls, restores deleted objects, and follows the nodes' addresses. */
+    void checkAll() {
+        changing.clear(); // a server that never starts must not be polled every second
+        attempt(() ->
+                store.configMaps()
+                        .forEach(each ->
+                                attempt(() -> check(ShareStore.Stored.of(each).share().volume()))));
+    }
+
+    private void check(String volume) {
+        boolean changed = locked(volume, () -> store.read(volume).map(this::repair).orElse(false));
+        if (changed) {
+            advance(volume);
+        }
+    }
+
+    /** Returns whether the server has to be removed or updated. */
+    private boolean repair(ShareStore.Stored stored) {
+        Share share = stored.share();
+        if (share.clients().isEmpty()) {
+            return true;
+        }
+        servers.reportFailure(share.volume());
+        for (Map.Entry<String, Share.Client> client : stored.share().clients().entrySet()) {
+            share = withCurrentAddresses(share, client.getKey(), client.getValue());
+        }
+        servers.create(
+                store.replace(stored, share), metadata.volume(share.volume()).volume().sizeBytes());
+        return share.version() != stored.share().version();
+    }
+
+    private void advance(String volume) {
+        changing.remove(volume);
+        if (!locked(volume, () -> store.find(volume).map(this::isSettled).orElse(true))) {
+            changing.add(volume);
+        }
+    }
+
+    private boolean isSettled(Share share) {
+        if (share.clients().isEmpty()) {
+            return servers.delete(share.volume());
+        }
+        boolean enforced = store.isEnforced(share);
+        if (!enforced) {
+            store.sync(share.volume());
+        }
+        return enforced;
+    }
+
+    private static void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (StorageException e) {
+            LOG.warn("the periodic check of shares failed: {}", e.getMessage());
+        } catch (RuntimeException e) { // the periodic task must go on
+            LOG.error("the periodic check of shares failed", e);
+        }
+    }
+}

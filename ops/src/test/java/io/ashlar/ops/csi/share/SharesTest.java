@@ -1,0 +1,288 @@
+package io.ashlar.ops.csi.share;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.action.volume.VolumePublication;
+import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.csi.CsiCluster;
+import io.ashlar.ops.csi.MemoryApi;
+import io.ashlar.ops.csi.claim.KubernetesApi;
+import io.ashlar.ops.csi.kubernetes.Events;
+import io.ashlar.ops.csi.kubernetes.Kind;
+import io.ashlar.ops.csi.kubernetes.Metadata;
+import io.ashlar.ops.csi.kubernetes.PersistentVolumes;
+import io.ashlar.ops.csi.kubernetes.Ref;
+import io.ashlar.ops.csi.message.Capability;
+import io.ashlar.ops.csi.message.ControllerCalls;
+import io.ashlar.ops.csi.message.Messages;
+import io.ashlar.ops.csi.nfs.NfsServer;
+import io.ashlar.ops.csi.nfs.Share;
+import io.ashlar.ops.csi.publish.Publishing;
+import io.ashlar.ops.csi.service.Methods;
+import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.testing.MemoryCluster;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SharesTest {
+
+    private static final Capability.Mount EXT4 =
+            new Capability.Mount("ext4", List.of("noatime,nconnect=2"), "");
+
+    private final MemoryCluster cluster = MemoryCluster.withTwoVolumes();
+    private final MemoryApi api = new MemoryApi();
+    private final AtomicLong enforced = new AtomicLong();
+    private final ShareStore store =
+            new ShareStore(api, "ashlar", _ -> enforced.get(), Duration.ZERO);
+    private Shares shares = controller("old");
+
+    SharesTest() {
+        heartbeat("n1", "10.0.0.1");
+        heartbeat("n2", "10.0.0.2");
+    }
+
+    private Shares controller(String image) {
+        ObjectNode template = Metadata.JSON.createObjectNode();
+        template.withArray("/spec/containers").addObject().put("image", image);
+        return new Shares(MetadataRequests.over(cluster), store, template, InstantSource.system());
+    }
+
+    private void heartbeat(String node, String... addresses) {
+        cluster.ask(new Query.NodeHeartbeat(node, List.of(addresses)));
+    }
+
+    private String publish(String node) {
+        return Objects.requireNonNull(
+                shares.publish("data", node, "node:" + node, EXT4, false).get(NfsServer.ADDRESS));
+    }
+
+    private ObjectNode object(Kind kind) {
+        return api.get(store.ref(kind, "data")).orElseThrow();
+    }
+
+    private Share share() {
+        return store.find("data").orElseThrow();
+    }
+
+    private void startServer() {
+        api.put(
+                store.ref(Kind.POD, "data"),
+                "{'spec': {'nodeName': 'n1'}, 'status': {'podIP': '10.1.0.1'}}");
+    }
+
+    private static void assertFails(ErrorCode code, String cause, Runnable call) {
+        StorageException failure = assertThrows(StorageException.class, call::run);
+        assertEquals(code, failure.code());
+        assertTrue(String.valueOf(failure.getMessage()).contains(cause), failure::getMessage);
+    }
+
+    @Test
+    void allNodesGetOneServerWhichUsesTheVolumeUnderItsOwnId() {
+        api.put(
+                Kind.PERSISTENT_VOLUME.named("", "static"),
+                "{'spec': {'storageClassName': 'gold', 'csi': {'driver': 'csi.ashlar.io', 'volumeHandle': 'data'}}}");
+        assertEquals(publish("n1"), publish("n2"));
+        assertEquals(Map.of("data", List.of("node:n1", "node:n2")), shares.clients());
+        JsonNode volume = object(Kind.PERSISTENT_VOLUME);
+        assertEquals(Optional.of("data+server"), PersistentVolumes.handle(volume));
+        assertTrue(PersistentVolumes.failsOver(volume));
+        assertEquals("Retain", volume.at("/spec/persistentVolumeReclaimPolicy").asText());
+        assertEquals(
+                "[\"dirsync\",\"commit=1\",\"noatime\"]",
+                volume.at("/spec/mountOptions").toString());
+        assertEquals("gold", object(Kind.CLAIM).at("/spec/storageClassName").asText());
+        assertEquals(Map.of(), new KubernetesApi(api).bindings());
+    }
+
+    @Test
+    void aNodeIsUnpublishedOnlyWhenTheServerRefusesIt() {
+        publish("n1");
+        publish("n2");
+        startServer();
+        enforced.set(share().version());
+        for (int call = 0; call < 2; call++) {
+            assertFails(
+                    ErrorCode.UNAVAILABLE,
+                    "has not confirmed",
+                    () -> shares.unpublish("data", Optional.of("n2")));
+        }
+        enforced.set(share().version());
+        assertTrue(shares.unpublish("data", Optional.of("n2")));
+        assertEquals(Set.of("n1"), share().clients().keySet());
+        assertFails(ErrorCode.IN_USE, "shared with [n1]", () -> shares.remove("data"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"waiting,0,true", "waiting,1,false", "running,0,false"})
+    void aServerThatCannotStartAdmitsNobody(String state, long answer, boolean expected) {
+        publish("n1");
+        startServer();
+        enforced.set(answer);
+        api.put(
+                store.ref(Kind.POD, "data"),
+                "{'status': {'startTime': '2026-01-01T00:00:00Z', 'containerStatuses': [{'state': {'%s': {}}}]}}"
+                        .formatted(state));
+        assertEquals(expected, store.isEnforced(share()));
+    }
+
+    @Test
+    void aCallForAClientNeverEndsThePublicationOfTheServer() {
+        MetadataRequests metadata = MetadataRequests.over(cluster);
+        Methods methods = new Methods();
+        new Publishing(new CsiCluster(cluster, Optional::empty), new OperationLocks(), shares)
+                .addTo(methods);
+        publish("n1");
+        new VolumePublication(metadata, "data").publish("node:n1", false, false);
+        for (String id : List.of("data", "data", "data+server")) {
+            assertEquals(1, metadata.volume("data").volume().publications().rows().size());
+            methods.call(
+                    "csi.v1.Controller/ControllerUnpublishVolume",
+                    Messages.encode(new ControllerCalls.Unpublish(id, "node:n1")));
+        }
+        assertEquals(List.of(), metadata.volume("data").volume().publications().rows());
+    }
+
+    @Test
+    void aServerIsRemovedOnlyAfterItsVolumeIsDetachedAndIsNotRevived() {
+        publish("n1");
+        Ref attachment = Kind.VOLUME_ATTACHMENT.named("", "csi-1");
+        api.put(
+                attachment,
+                "{'spec': {'source': {'persistentVolumeName': '%s'}}}"
+                        .formatted(ShareStore.name("data")));
+        shares.unpublish("data", Optional.of("n1"));
+        assertFails(ErrorCode.UNAVAILABLE, "still stopping", () -> shares.remove("data"));
+        assertFails(ErrorCode.UNAVAILABLE, "still stopping", () -> publish("n2"));
+        assertTrue(api.get(store.ref(Kind.PERSISTENT_VOLUME, "data")).isPresent());
+        api.remove(attachment);
+        publish("n2");
+        assertEquals(Set.of("n2"), share().clients().keySet());
+    }
+
+    @Test
+    void nothingIsLeftWhereverTheControllerDies() {
+        for (int step = 0; ; step++) {
+            AtomicInteger left = api.failFrom(step);
+            try {
+                publish("n1");
+                shares.unpublish("data", Optional.of("n1"));
+                shares.checkAll();
+            } catch (StorageException e) {
+                assertEquals("the process has died", e.getMessage());
+            }
+            api.fault = () -> {};
+            shares = controller("old");
+            shares.unpublish("data", Optional.of("n1"));
+            shares.checkAll();
+            assertEquals(List.of(), api.all(), "step " + step);
+            if (left.get() >= 0) {
+                assertTrue(step > 20);
+                return;
+            }
+        }
+    }
+
+    @Test
+    void deletedObjectsAreRestoredAndTheServiceKeepsItsAddress() {
+        String address = publish("n1");
+        Set<Ref> all = Set.copyOf(api.all());
+        all.stream().filter(name -> name.kind() != Kind.CONFIG_MAP).forEach(api::remove);
+        shares.checkAll();
+        assertEquals(all, Set.copyOf(api.all()));
+        assertEquals(address, object(Kind.SERVICE).at("/spec/clusterIP").asText());
+    }
+
+    @Test
+    void anUpgradeChangesOnlyTheNextPod() {
+        publish("n1");
+        startServer();
+        controller("new").checkAll();
+        assertEquals(
+                "new",
+                object(Kind.STATEFUL_SET).at("/spec/template/spec/containers/0/image").asText());
+        assertEquals(
+                "OnDelete", object(Kind.STATEFUL_SET).at("/spec/updateStrategy/type").asText());
+        assertTrue(api.get(store.ref(Kind.POD, "data")).isPresent());
+    }
+
+    @Test
+    void theClientsFollowTheAddressesInTheHeartbeats() {
+        assertFails(ErrorCode.UNAVAILABLE, "no heartbeat", () -> publish("n3"));
+        publish("n1");
+        heartbeat("n1", "10.0.0.9", "fd00:0:0::1");
+        shares.checkAll();
+        heartbeat("n1"); // as a new leader answers
+        shares.checkAll();
+        assertEquals(
+                List.of("10.0.0.9", "fd00::1"),
+                share().clients().values().iterator().next().addresses());
+        heartbeat("n2", "*; Access_Type = RW");
+        assertThrows(IllegalArgumentException.class, () -> publish("n2"));
+    }
+
+    @Test
+    void growthEndsWhenTheServersFileSystemHasGrown() {
+        shares.grow("data", 2L << 30);
+        publish("n1");
+        Ref claim = store.ref(Kind.CLAIM, "data");
+        api.put(claim, "{'status': {'capacity': {'storage': '1Gi'}}}");
+        assertFails(ErrorCode.UNAVAILABLE, "has not yet", () -> shares.grow("data", 2L << 30));
+        assertEquals(
+                2L << 30,
+                PersistentVolumes.bytes(object(Kind.CLAIM).at("/spec/resources/requests/storage")));
+        api.put(claim, "{'status': {'capacity': {'storage': '2Gi'}}}");
+        shares.grow("data", 2L << 30);
+    }
+
+    @Test
+    void theWarningOfAServerReachesTheUsersClaim() {
+        api.put(
+                Kind.PERSISTENT_VOLUME.named("", "data"),
+                "{'spec': {'claimRef': {'namespace': 'shop', 'name': 'uploads'}, 'csi': {'driver': 'csi.ashlar.io', 'volumeHandle': 'data'}}}");
+        publish("n1");
+        startServer();
+        Events.warn(
+                api,
+                store.ref(Kind.POD, "data"),
+                Metadata.uid(object(Kind.POD)),
+                "FailedMount",
+                "refusing to format it");
+        shares.checkAll();
+        assertTrue(
+                api.events("uploads").getFirst().endsWith("is not ready: refusing to format it"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "xfs,noatime,must be ext4",
+        "ext4,soft,'soft'",
+        "'','ro, NoLock',NoLock",
+        "'',vers=3,vers=3"
+    })
+    void anUnsafeCombinationIsRefusedByName(String type, String options, String cause) {
+        assertTrue(
+                shares.mountProblem(new Capability.Mount(type, List.of(options), ""))
+                        .orElseThrow()
+                        .contains(cause));
+        assertEquals(
+                Optional.empty(),
+                shares.mountProblem(new Capability.Mount("", List.of("hard,vers=4.1"), "")));
+    }
+}
