@@ -27,7 +27,9 @@ final class HelpGroups {
                     new Group(
                             "Manage servers",
                             "machine cluster server metadata device mirror balance settings resume"),
-                    new Group("Run services", "agent runner api token job csi"));
+                    new Group(
+                            "Run services",
+                            "agent runner api token job csi csi-failover csi-share"));
 
     private HelpGroups() {}
 

@@ -75,6 +75,7 @@ final class Subcommands {
         all.put("api", () -> new ApiCommand(session));
         all.put("job", () -> new JobCommands(session));
         all.put("csi", () -> new CsiCommand(session));
+        all.put("csi-failover", () -> new CsiFailoverCommand(session));
         all.put("csi-share", CsiShareCommand::new);
         all.put("device", () -> new DeviceCommands(session, err));
         all.put("machine", () -> new MachineCommands(session, err));

@@ -42,6 +42,7 @@ class EveryOptionTest {
                     "attach",
                     "console",
                     "csi",
+                    "csi-failover",
                     "csi-share",
                     "detach",
                     "dev",

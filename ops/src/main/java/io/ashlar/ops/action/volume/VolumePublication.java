@@ -252,8 +252,17 @@ public final class VolumePublication {
      * @throws StorageException {@code UNAVAILABLE} if the coordinator does not confirm that in time
      */
     public void fence(String node) {
+        fence(node, 0);
+    }
+
+    /**
+     * Like {@link #fence(String)}, but keeps a publication with another number, unless that is 0.
+     */
+    public void fence(String node, long number) {
         VolumeView view =
-                metadata.submit(new Command.UnpublishVolume(volume, node, 0), Answer.Volume.class)
+                metadata.submit(
+                                new Command.UnpublishVolume(volume, node, number),
+                                Answer.Volume.class)
                         .view();
         if (SnapshotName.of(volume).isEmpty()) {
             enforced(view);

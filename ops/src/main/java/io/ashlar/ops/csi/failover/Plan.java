@@ -1,0 +1,45 @@
+package io.ashlar.ops.csi.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.ops.csi.kubernetes.Metadata;
+import io.ashlar.ops.csi.service.Identity;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The steps of a failover, which an annotation of the lost node holds until they are done. It names
+ * pods by UID and publications by number, so a process that repeats it late changes nothing.
+ */
+record Plan(List<Pod> pods, List<Fence> volumes) {
+
+    private static final String ANNOTATION = Identity.DRIVER + "/failover-plan";
+
+    /** A pod to delete once its volumes, given by their CSI ids, are fenced. */
+    record Pod(String namespace, String name, String uid, List<String> volumes) {}
+
+    /**
+     * A volume to take from the node.
+     *
+     * @param handle its CSI id
+     * @param publications the numbers of the node's publications, by node id
+     * @param nfsClient the node's number among the clients of the volume's share; 0 if it is none
+     *     of them, and -1 if the volume is not shared
+     */
+    record Fence(String handle, Map<String, Long> publications, long nfsClient) {}
+
+    static Optional<Plan> of(JsonNode node) {
+        return Optional.of(Metadata.annotation(node, ANNOTATION))
+                .filter(text -> !text.isEmpty())
+                .map(text -> Metadata.parse(text, Plan.class));
+    }
+
+    void addTo(ObjectNode node) {
+        Metadata.annotations(node).put(ANNOTATION, Metadata.JSON.valueToTree(this).toString());
+    }
+
+    static void removeFrom(ObjectNode node) {
+        Metadata.annotations(node).remove(ANNOTATION);
+    }
+}
