@@ -1,6 +1,6 @@
 # Generated from the Helm chart by ops/kubernetes/generate.
 # Replace the image localhost/ashlar with your own.
-# The permissions of the controller's sidecars. The driver itself reads claims and volumes, and creates events.
+# The permissions of the controller's sidecars. The driver itself reads claims and volumes, creates events, and runs the NFS servers.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -88,6 +88,15 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get, list, watch, create, update, delete]
+  - apiGroups: [""]
+    resources: [configmaps, persistentvolumeclaims, services]
+    verbs: [get, list, create, update, delete]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [update, delete]
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [get, create, update, delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -106,6 +115,107 @@ roleRef:
   kind: Role
   name: ashlar-controller
   apiGroup: rbac.authorization.k8s.io
+---
+# The pod template of the NFS servers, which the controller starts for ReadWriteMany file systems.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: ashlar-share
+  namespace: "ashlar"
+  labels:
+    app: ashlar-share
+    app.kubernetes.io/name: ashlar
+    app.kubernetes.io/component: share
+data:
+  pod.json: |
+    {
+      "metadata": {
+        "labels": {
+          "app": "ashlar-share",
+          "app.kubernetes.io/component": "share",
+          "app.kubernetes.io/name": "ashlar"
+        }
+      },
+      "spec": {
+        "automountServiceAccountToken": false,
+        "containers": [
+          {
+            "args": [
+              "--mount=/data",
+              "--share=/etc/ashlar/share/share.json"
+            ],
+            "command": [
+              "ashlar",
+              "csi-share"
+            ],
+            "image": "localhost/ashlar:0.3.0",
+            "imagePullPolicy": "IfNotPresent",
+            "name": "nfs",
+            "ports": [
+              {
+                "containerPort": 2049,
+                "name": "nfs"
+              },
+              {
+                "containerPort": 2050,
+                "name": "status"
+              }
+            ],
+            "resources": {
+              "requests": {
+                "cpu": "20m",
+                "memory": "192Mi"
+              }
+            },
+            "securityContext": {
+              "allowPrivilegeEscalation": false,
+              "capabilities": {
+                "add": [
+                  "CHOWN",
+                  "DAC_OVERRIDE",
+                  "DAC_READ_SEARCH",
+                  "FOWNER",
+                  "FSETID",
+                  "SETGID",
+                  "SETUID"
+                ],
+                "drop": [
+                  "ALL"
+                ]
+              }
+            },
+            "startupProbe": {
+              "failureThreshold": 300,
+              "periodSeconds": 2,
+              "tcpSocket": {
+                "port": "status"
+              }
+            },
+            "terminationMessagePolicy": "FallbackToLogsOnError",
+            "volumeMounts": [
+              {
+                "mountPath": "/data",
+                "name": "data"
+              },
+              {
+                "mountPath": "/etc/ashlar/share",
+                "name": "share",
+                "readOnly": true
+              }
+            ]
+          }
+        ],
+        "enableServiceLinks": false,
+        "priorityClassName": "system-cluster-critical",
+        "securityContext": {
+          "runAsGroup": 0,
+          "runAsUser": 0,
+          "seccompProfile": {
+            "type": "Unconfined"
+          }
+        }
+      }
+    }
 ---
 # The controller plugin, one per cluster: the driver and the standard CSI sidecars that call it.
 apiVersion: apps/v1
@@ -161,6 +271,7 @@ spec:
             - --endpoint=unix:///csi/csi.sock
             - --ready-file=/tmp/ready
             - --service-account=/var/run/secrets/kubernetes.io/serviceaccount
+            - --share-template=/etc/ashlar/share/pod.json
           startupProbe:
             exec:
               command: [test, -e, /tmp/ready]
@@ -174,6 +285,9 @@ spec:
           volumeMounts:
             - name: socket
               mountPath: /csi
+            - name: share
+              mountPath: /etc/ashlar/share
+              readOnly: true
         - name: provisioner
           image: "registry.k8s.io/sig-storage/csi-provisioner:v6.3.0"
           imagePullPolicy: IfNotPresent
@@ -252,3 +366,6 @@ spec:
       volumes:
         - name: socket
           emptyDir: {}
+        - name: share
+          configMap:
+            name: ashlar-share

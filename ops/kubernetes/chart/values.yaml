@@ -98,6 +98,34 @@ node:
     - operator: Exists
   podAnnotations: {}
 
+# Moves the pods of a lost node, if their storage class has the parameter 'failover: "true"'.
+failover:
+  # Each runs on another node, so that one is left. 0 turns failover off, also for the NFS servers.
+  replicas: 2
+  # No pod moves if more than one node, and more than this share of the nodes, vanish at once.
+  maxLostPercent: 49
+  javaOptions: ""
+  resources:
+    requests: {cpu: 20m, memory: 128Mi}
+  priorityClassName: system-cluster-critical
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+
+# The NFS servers of ReadWriteMany file systems: one pod for each claim that is in use.
+# A change applies to a server when its pod is next created.
+share:
+  enabled: true
+  javaOptions: ""
+  # A memory limit would also limit the page cache.
+  resources:
+    requests: {cpu: 20m, memory: 192Mi}
+  priorityClassName: system-cluster-critical
+  # It applies in addition to node.nodeSelector.
+  nodeSelector: {}
+  tolerations: []
+  podAnnotations: {}
+
 # Backups by storage class, and restores of claims. See the manual's protect/kubernetes-backups.md.
 backup:
   # The store of classes that name none: a name from 'ashlar store list', s3://BUCKET/PREFIX, or a directory in 'volume'.

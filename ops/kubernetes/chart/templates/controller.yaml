@@ -1,4 +1,5 @@
-{{- $backup := (.Values.backup).store -}}
+{{- $backup := (.Values.backup).store }}
+{{- $share := (.Values.share).enabled -}}
 # The controller plugin, one per cluster: the driver and the standard CSI sidecars that call it.
 apiVersion: apps/v1
 kind: Deployment
@@ -14,6 +15,9 @@ spec:
   template:
     metadata:
       {{- include "ashlar.podMeta" (list . "controller" "driver") | nindent 6 }}
+        {{- if $share }}
+        checksum/share: {{ include "ashlar.sharePod" . | sha256sum | quote }}
+        {{- end }}
     spec:
       serviceAccountName: ashlar-controller
       {{- include "ashlar.podSettings" (list . .Values.controller) | nindent 6 }}
@@ -27,6 +31,9 @@ spec:
             - --endpoint=unix:///csi/csi.sock
             - --ready-file=/tmp/ready
             - --service-account=/var/run/secrets/kubernetes.io/serviceaccount
+            {{- if $share }}
+            - --share-template=/etc/ashlar/share/pod.json
+            {{- end }}
             {{- if $backup }}
             {{- include "ashlar.backupArguments" . | nindent 12 }}
             {{- end }}
@@ -45,6 +52,11 @@ spec:
           volumeMounts:
             - name: socket
               mountPath: /csi
+            {{- if $share }}
+            - name: share
+              mountPath: /etc/ashlar/share
+              readOnly: true
+            {{- end }}
             {{- if .Values.tls.secretName }}
             {{- include "ashlar.tlsMount" . | nindent 12 }}
             {{- end }}
@@ -115,6 +127,11 @@ spec:
       volumes:
         - name: socket
           emptyDir: {}
+        {{- if $share }}
+        - name: share
+          configMap:
+            name: ashlar-share
+        {{- end }}
         {{- with include "ashlar.backupVolumes" (list . true) | trim }}
         {{- nindent 8 . }}
         {{- end }}

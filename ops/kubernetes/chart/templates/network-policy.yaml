@@ -7,13 +7,15 @@ metadata:
 spec:
   podSelector:
     matchExpressions:
-      - {key: app, operator: In, values: [ashlar-metadata, ashlar-server, ashlar-runner]}
+      - {key: app, operator: In, values: [ashlar-metadata, ashlar-server, ashlar-runner, ashlar-share]}
   policyTypes: [Ingress]
   ingress:
     - from:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: ashlar
+            matchExpressions:
+              - {key: app, operator: NotIn, values: [ashlar-share]}
         {{- range .Values.networkPolicy.nodeCIDRs }}
         - ipBlock:
             cidr: {{ . | quote }}

@@ -1,4 +1,4 @@
-# The permissions of the controller's sidecars. The driver itself reads claims and volumes, and creates events.
+# The permissions of the controller's sidecars. The driver itself reads claims and volumes, creates events, and runs the NFS servers.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -92,6 +92,17 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get, list, watch, create, update, delete]
+  {{- if (.Values.share).enabled }}
+  - apiGroups: [""]
+    resources: [configmaps, persistentvolumeclaims, services]
+    verbs: [get, list, create, update, delete]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [update, delete]
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [get, create, update, delete]
+  {{- end }}
   {{- if (.Values.replication).csiAddons }}
   - apiGroups: [""]
     resources: [secrets]

@@ -205,7 +205,7 @@ class ChartIT {
             started.add(words[0]);
         }
         assertEquals(
-                List.of("api", "csi", "csi", "metadata", "runner", "server"),
+                List.of("api", "csi", "csi", "csi-failover", "metadata", "runner", "server"),
                 started.stream().sorted().toList());
     }
 
@@ -222,10 +222,10 @@ class ChartIT {
             assertTrue(main.has("startupProbe"), main::toString);
             secrets.addAll(pod.get("volumes").findValues("secret"));
         }
-        // TLS for all six, master keys for the servers, the controller and the API, the sidecar's
+        // TLS for all seven, master keys for the servers, the controller and the API, the sidecar's
         // TLS, the API's certificate, and backup keys for the API, the controller and the runners.
         // For replication, the runners also get the master keys and the remotes' tokens.
-        assertEquals(16, secrets.size());
+        assertEquals(17, secrets.size());
         secrets.forEach(secret -> assertEquals(0440, secret.path("defaultMode").asInt()));
     }
 
