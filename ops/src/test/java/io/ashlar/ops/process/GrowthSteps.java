@@ -192,7 +192,7 @@ final class GrowthSteps {
                 new Step(
                         "(add a server)",
                         on -> on.main().startServer("s2", ServerConfig.Scrub.DEFAULT)),
-                command("server drain s1 --wait"),
+                command("server drain s1 --wait").then(on -> on.main().awaitEmptied("s1")),
                 command("server undrain s1"),
                 command("mirror move db --from s2 --to s1 --wait"),
                 command("volume set db --mirrors 2 --wait"),

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -68,6 +69,9 @@ final class InProcessSite implements AutoCloseable {
     private final ApiServer api;
     private final Runner runner;
     private final SequencedMap<String, Server> servers = new TreeMap<>();
+
+    /** The number of mirrors in each server's latest listing. */
+    private final Map<String, Integer> listedMirrors = new ConcurrentHashMap<>();
 
     /** Includes those of stopped servers, so that no count falls. */
     private final List<Metrics> metrics = new ArrayList<>();
@@ -117,8 +121,24 @@ final class InProcessSite implements AutoCloseable {
                         .abridgingViews();
         metrics.add(new Metrics());
         client.countIn(metrics.getLast());
+        FaultyClient observed = new FaultyClient(client);
+        observed.on(Query.ListMirrors.class)
+                .after((_, answer) -> {
+                    if (answer instanceof Answer.MirrorsOn placed && placed.knownMirrors().any()) {
+                        listedMirrors.put(name, placed.mirrors().size());
+                    }
+                });
         servers.put(
-                name, new Server(StorageServer.start(config, client, metrics.getLast()), client));
+                name, new Server(StorageServer.start(config, observed, metrics.getLast()), client));
+    }
+
+    /** A server learns only every few seconds which of its mirrors it may delete. */
+    void awaitEmptied(String server) {
+        Await.until(
+                server + " deletes its mirrors",
+                LIMIT,
+                () -> listedMirrors.getOrDefault(server, -1),
+                count -> count == 0);
     }
 
     /** Makes a stopped server scrub at its next start. */
