@@ -108,6 +108,7 @@ class CatalogCommandsTest {
             runner: RegisterRunner RemoveRunner RecordBackup EndJob StartDrill CreateDrillVolume DeleteDrillVolume EndDrill ReportCertificates ReportRemote CreateReplication AdvanceReplication MatchVolumes RecordPeerSettings AdoptIdentity
             api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer ReportPeriod
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
+            csi-failover: UnpublishVolume
             """;
 
     /** These submit no catalog command, although the servers that they use or start may. */
@@ -115,7 +116,7 @@ class CatalogCommandsTest {
             """
             volume etag, volume export, volume handover, volume list, volume reconnect, volume show,
             mount, unmount, machine list, machine tokens, machine adopt, cluster shutdown, cluster start,
-            host-key list, host-key show, backup serve, source list, source wait,
+            csi-share, host-key list, host-key show, backup serve, source list, source wait,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,
             notify list, store kit, store list, store show, login, logout, support-bundle,
             backup claims, backup delete, backup list, backup prune, backup release, backup repair,

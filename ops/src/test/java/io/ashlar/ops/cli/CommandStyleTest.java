@@ -48,7 +48,7 @@ class CommandStyleTest extends OnFakeSite {
                     "remote (add|set)|token (create|revoke)|config (check|example|init)",
                     "init|detach|status|explain|doctor|resume|df|balance|settings|completion|names",
                     // These run for as long as the user wants.
-                    "backup serve|agent|attach|api|csi|runner|console|dev|train|bench|events|top");
+                    "backup serve|agent|attach|api|csi(-failover|-share)?|runner|console|dev|train|bench|events|top");
 
     private static final Pattern DESCRIBES_DURATION =
             Pattern.compile("(?i)timeout|delay|interval|duration|how long|seconds|minutes|-every");

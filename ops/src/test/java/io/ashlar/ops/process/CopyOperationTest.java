@@ -28,7 +28,7 @@ class CopyOperationTest {
                     "device (adopt|describe|export|grow|inspect|remove|replace|undrain|verify)",
                     "(remote|hold|job|notify|token|metadata|config|store|host-key|cluster) .*",
                     "machine (adopt|list|revoke-token|set|token|tokens)",
-                    "init|agent|login|logout|mount|unmount",
+                    "init|agent|login|logout|mount|unmount|csi-failover|csi-share",
                     "bench|attach|detach|status|explain|doctor|resume|events|top|df|balance",
                     "console|support-bundle|dev|completion|names|help|train");
 
