@@ -7,7 +7,7 @@ import socket
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 import parts
 from cluster import Failed
@@ -136,7 +136,8 @@ def free_port() -> int:
 
 
 @contextlib.contextmanager
-def node(stage: Stage, nvme: bool = False) -> Iterator[Kubelet]:
+def node(stage: Stage, nvme: bool = False, modules: Sequence[str] = (),
+         devices: Sequence[str] = ()) -> Iterator[Kubelet]:
     """Boots a node that has not loaded the NBD module, and starts its plugin."""
     metadata = stage.cluster.env["metadata"]
     with contextlib.ExitStack() as stack:
@@ -148,7 +149,8 @@ def node(stage: Stage, nvme: bool = False) -> Iterator[Kubelet]:
             "--ready-file", scratch / "ready"))
         plugin = f"127.0.0.1:{free_port()}"
         guest = stack.enter_context(boot(
-            stage, ("nvme_tcp",) if nvme else (), f",hostfwd=tcp:{plugin}-:{PLUGIN_PORT}"))
+            stage, ("nvme_tcp",) if nvme else modules, f",hostfwd=tcp:{plugin}-:{PLUGIN_PORT}",
+            devices))
         kubelet = Kubelet(guest, metadata, controller, plugin, nvme)
         kubelet.do(f"rmmod nbd && forward_to_plugin {PLUGIN_PORT}")
         kubelet.start_plugin()

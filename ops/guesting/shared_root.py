@@ -32,7 +32,8 @@ def background(log: pathlib.Path, ready: pathlib.Path, *command: object) -> Iter
 
 
 @contextlib.contextmanager
-def boot(stage: Stage, modules: Sequence[str] = (), network_options: str = "") -> Iterator[Guest]:
+def boot(stage: Stage, modules: Sequence[str] = (), network_options: str = "",
+         devices: Sequence[str] = ()) -> Iterator[Guest]:
     """Boots a guest that has the functions of node.sh, and qemu's user networking."""
     virtiofsd = shutil.which("virtiofsd", path="/usr/libexec:/usr/lib/qemu")
     if not virtiofsd:
@@ -50,7 +51,7 @@ def boot(stage: Stage, modules: Sequence[str] = (), network_options: str = "") -
                      "-object", f"memory-backend-memfd,id=memory,size={MEMORY_MIB}M,share=on",
                      "-numa", "node,memdev=memory",
                      "-chardev", f"socket,id=root,path={root}",
-                     "-device", "vhost-user-fs-pci,chardev=root,tag=host"))))
+                     "-device", "vhost-user-fs-pci,chardev=root,tag=host", *devices))))
         guest.do(f". /node.sh && prepare_node {parts.OPS} {parts.jdk()}", LIMIT)
         stage.say(f"{guest.greeting}, up after {guest.boot_seconds:.1f} s")
         yield guest

@@ -15,11 +15,12 @@ class Applications:
     def __init__(self, api: Api) -> None:
         self._api = api
 
-    def create_class(self, name: str, parameters: dict[str, str]) -> None:
+    def create_class(self, name: str, parameters: dict[str, str], *mount_options: str) -> None:
         if not self._api.get(f"storageclasses/{name}"):
             self._api.create("storageclasses", {
                 "metadata": {"name": name}, "provisioner": "csi.ashlar.io",
-                "parameters": parameters, "allowVolumeExpansion": True})
+                "parameters": parameters, "allowVolumeExpansion": True,
+                "mountOptions": mount_options})
 
     def claim(self, name: str, storage: str = "64Mi", **spec: object) -> None:
         self._api.create("persistentvolumeclaims", {
@@ -42,6 +43,29 @@ class Applications:
                      "volumes": [{"name": "data", "persistentVolumeClaim": {
                          "claimName": claim, "readOnly": read_only}}]}}, NAMESPACE)
 
+    def start_set(self, name: str, claim: str, node: str, script: str, *volumes: Object) -> Object:
+        """Starts a StatefulSet whose pod prefers the node, and returns that pod once it has one."""
+        labels = {"app": name}
+        affinity = {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [{
+            "weight": 100, "preference": {"matchFields": [
+                {"key": "metadata.name", "operator": "In", "values": [node]}]}}]}}
+        every = [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}, *volumes]
+        mounts = [{"name": each["name"], "mountPath": f"/{each['name']}"} for each in every]
+        self._api.create("statefulsets", {"metadata": {"name": name}, "spec": {
+            "selector": {"matchLabels": labels}, "template": {
+                "metadata": {"labels": labels},
+                "spec": {"affinity": affinity, "terminationGracePeriodSeconds": 1, "volumes": every,
+                         "containers": [{"name": "app", "image": BUSYBOX_IMAGE,
+                                         "command": ["sh", "-ec", script],
+                                         "volumeMounts": mounts}]}}}}, NAMESPACE)
+        wait(f"{name} has a node", lambda: field(self.pod(f"{name}-0"), "spec.nodeName"))
+        pod = self.pod(f"{name}-0")
+        check(pod["spec"]["nodeName"] == node, f"{name} did not start on {node}")
+        return pod
+
+    def pod(self, name: str) -> Object:
+        return self._api.get(f"pods/{name}", NAMESPACE)
+
     def phase(self, pod: str) -> str:
         """Fails if the pod has failed."""
         phase = str(field(self._api.get(f"pods/{pod}", NAMESPACE), "status.phase"))
@@ -62,14 +86,18 @@ class Applications:
 
     def await_warning(self, resource: str, name: str, *phrases: str) -> None:
         """Waits for an event of this object that has all the phrases, and prints it."""
-        uid = self._api.get(f"{resource}/{name}", NAMESPACE)["metadata"]["uid"]
+        self.await_warning_about(self._api.get(f"{resource}/{name}", NAMESPACE), *phrases)
+
+    def await_warning_about(self, item: Object, *phrases: str) -> None:
+        """The object may have been deleted."""
+        name, uid = item["metadata"]["name"], item["metadata"]["uid"]
         query = f"events?fieldSelector=type=Warning,involvedObject.uid={uid}"
 
         def matches() -> list[str]:
             return [event["message"] for event in self._api.items(query, NAMESPACE)
                     if all(phrase in event["message"] for phrase in phrases)]
 
-        wait(f"{resource}/{name} has a warning with {phrases}", matches)
+        wait(f"{name} has a warning with {phrases}", matches)
         print(f"  event: {matches()[0]}", flush=True)
 
     def shell(self, pod: str, script: str) -> str:
@@ -83,7 +111,7 @@ class Applications:
 
     def delete_all(self) -> None:
         """Returns when Kubernetes has also deleted the volumes and snapshots."""
-        for resource in ("pods", "volumegroupsnapshots", "volumesnapshots",
+        for resource in ("statefulsets", "pods", "volumegroupsnapshots", "volumesnapshots",
                          "persistentvolumeclaims"):
             self._api.delete(f"{resource}?gracePeriodSeconds=1", NAMESPACE)
 

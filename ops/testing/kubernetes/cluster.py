@@ -1,16 +1,18 @@
 """Starts a Kubernetes control plane, CoreDNS and three nodes inside the sandbox.
 
-The control plane's network namespace routes between the nodes, and has no route out. There is no
-kube-proxy: the API server and CoreDNS listen on their service addresses, and only headless
-services work.
+The control plane's network namespace routes between the nodes, and has no route out. The API
+server and CoreDNS listen on their service addresses, so kube-proxy runs only where a scenario needs
+other Services with an address.
 """
 
+import contextlib
 import functools
 import json
 import os
 import pathlib
 import secrets
 import shlex
+from collections.abc import Iterator
 
 from ..harness import processes
 from ..harness.conda import Environment
@@ -92,6 +94,58 @@ def start_nodes(scratch: pathlib.Path, logs: pathlib.Path) -> None:
     for name, node in nodes.items():
         node.runs_until("it is ready", lambda: is_ready(api.get(f"nodes/{name}")))
     await_true("the default service account", lambda: api.get("serviceaccounts/default", "default"))
+
+
+def in_network_of(node: str) -> list[str]:
+    """The prefix of a command that uses a node's network."""
+    return ["nsenter", f"--net=/run/netns/{node}"]
+
+
+@contextlib.contextmanager
+def service_addresses() -> Iterator[None]:
+    """Runs kube-proxy for each node, without the options that would change the machine's kernel."""
+    with contextlib.ExitStack() as proxies:
+        for node in NODES:
+            proxies.enter_context(Process(
+                [*in_network_of(node), "kube-proxy", f"--kubeconfig={ENV['KUBECONFIG']}",
+                 f"--hostname-override={node}", "--cluster-cidr=10.244.0.0/16", "--oom-score-adj=0",
+                 "--conntrack-max-per-core=0", "--conntrack-tcp-timeout-established=0",
+                 "--conntrack-tcp-timeout-close-wait=0", "--iptables-localhost-nodeports=false"],
+                HOME / f"kube-proxy-{node}.log", ENV))
+        yield
+
+
+@contextlib.contextmanager
+def frozen(node: str) -> Iterator[None]:
+    """Freezes all processes of a node. Its kernel still accepts connections and data."""
+    groups = sandbox.recorded(sandbox.scratch() or pathlib.Path(), "cgroups")
+    controls = [(pathlib.Path(group, node, file), freeze, thaw) for group in groups
+                for file, freeze, thaw in sandbox.FREEZERS]
+    control, freeze, thaw = min((each for each in controls if each[0].exists()),
+                                key=lambda each: each[0].name != "freezer.state")
+    control.write_text(freeze)
+    try:
+        yield
+    finally:
+        control.write_text(thaw)
+
+
+@contextlib.contextmanager
+def stopped(pattern: str) -> Iterator[None]:
+    """Stops the sandbox's processes whose command lines match."""
+    run("pkill", "-STOP", "-f", "--", pattern)
+    try:
+        yield
+    finally:
+        run("pkill", "-CONT", "-f", "--", pattern)
+
+
+def volume_mounts(node: str) -> list[str]:
+    """Returns the mounts of the CSI driver's volumes that a node's kubelet sees."""
+    kubelet = run("pgrep", "-f", f"{HOME}/{node}/kubelet.json").strip()
+    lines = pathlib.Path(f"/proc/{kubelet}/mounts").read_text().splitlines()
+    return [line for line in lines
+            if any(part in line for part in ("globalmount", "kubernetes.io~csi", "/ashlar/csi/"))]
 
 
 def _responds(api: Api) -> bool:

@@ -29,14 +29,15 @@ from .api import Api
 from .release import IMAGE_ARCHIVE, Release, prepare_images
 from .scenarios import SCENARIOS
 
-for module in (".operations", ".backups"):
+for module in (".operations", ".failover", ".shares", ".backups"):
     importlib.import_module(module, __package__)  # adds its scenarios
 
 DEBIAN_PACKAGES = {
     "/usr/bin/containerd": "containerd", "/usr/sbin/runc": "runc", "/usr/bin/etcd": "etcd-server",
     "/usr/lib/cni/ptp": "containernetworking-plugins", "/bin/busybox": "busybox-static",
     "/usr/lib/python3/dist-packages/grpc": "python3-grpcio", "/usr/bin/openssl": "openssl",
-    "/bin/ip": "iproute2"}
+    "/bin/ip": "iproute2", "/usr/sbin/iptables": "iptables", "/usr/bin/nfs-cp": "libnfs-utils",
+    "/usr/bin/pkill": "procps"}
 
 
 def check_machine() -> None:

@@ -17,7 +17,8 @@ IMAGE_ARCHIVE = TARGET / "ashlar-image.tar"
 BUSYBOX_IMAGE = "localhost/busybox:1"
 NAMESPACE = "ashlar"
 WORKLOADS = ("statefulsets/ashlar-metadata", "statefulsets/ashlar-server",
-             "deployments/ashlar-controller", "daemonsets/ashlar-node")
+             "deployments/ashlar-controller", "daemonsets/ashlar-node",
+             "deployments/ashlar-failover")
 # The nodes have no NBD devices. The devices' capacity does not depend on the machine's free space.
 VALUES = {
     "mode": "cluster", "metadata": {"nodes": NODES}, "node": {"attach": "fuse"},
@@ -77,7 +78,8 @@ class Release:
         self.await_ready()
 
     def pods(self) -> list[Object]:
-        return self.api.items("pods", NAMESPACE)
+        """Returns the chart's pods, without the NFS servers."""
+        return self.api.items("pods?labelSelector=app!=ashlar-share", NAMESPACE)
 
     def await_ready(self) -> None:
         for workload in WORKLOADS:
@@ -89,6 +91,8 @@ class Release:
 
     def _is_rolled_out(self, path: str) -> bool:
         workload = self.api.get(path, NAMESPACE)
+        if not workload:
+            return path == WORKLOADS[-1]  # the chart of an earlier release has none
         status, wanted = workload["status"], workload["spec"].get("replicas", len(NODES))
         counts = (("updatedNumberScheduled", "numberReady") if workload["kind"] == "DaemonSet"
                   else ("replicas", "updatedReplicas", "readyReplicas"))

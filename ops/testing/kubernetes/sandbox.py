@@ -25,6 +25,8 @@ SCRATCH_VARIABLE = "ASHLAR_KUBERNETES_SCRATCH"  # set only inside the sandbox
 PARENT, PREFIX = pathlib.Path("/var/tmp"), "ashlar-kubernetes-"
 LOOP_DEVICES = 24
 FIRST_LOOP_NUMBER = 1000  # other programs get the lowest free number
+# The file of a control group that freezes it, and the values that freeze and thaw.
+FREEZERS = (("freezer.state", "FROZEN", "THAWED"), ("cgroup.freeze", "1", "0"))
 LOOP_CLR_FD, LOOP_CTL_ADD, LOOP_CTL_REMOVE = 0x4C01, 0x4C80, 0x4C81
 
 
@@ -160,7 +162,10 @@ def _remove(directory: pathlib.Path) -> None:
 
 
 def _remove_cgroup(group: pathlib.Path) -> bool:
-    for each, _, _ in os.walk(group, topdown=False):
+    for each, _, files in os.walk(group, topdown=False):
+        for file, _, thaw in FREEZERS:
+            if file in files:  # a frozen process cannot exit
+                pathlib.Path(each, file).write_text(thaw)
         with contextlib.suppress(OSError):  # its processes are still exiting
             os.rmdir(each)
     return not group.exists()

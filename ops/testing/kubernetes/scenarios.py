@@ -15,6 +15,7 @@ from .cluster import NODES, attempt, define_resource, run
 from .release import CHART, NAMESPACE, Release, wait
 
 SCENARIOS: dict[str, Callable[[Release], None]] = {}
+ON_ANY_NODE = {"ashlar-controller": 1, "ashlar-failover": 2}  # and their numbers of pods
 PATTERN = "yes ashlar | head -c 1048576"
 
 
@@ -153,13 +154,15 @@ def check_replaced(release: Release, old: Object) -> None:
     """Checks that a pod has a successor, with a new address unless it uses the node's network."""
     def identity(pod: Object) -> tuple[str, str]:
         app = pod["metadata"]["labels"]["app"]
-        return app, "" if app == "ashlar-controller" else pod["spec"]["nodeName"]
+        return app, "" if app in ON_ANY_NODE else pod["spec"]["nodeName"]
 
-    new, = [pod for pod in release.pods() if identity(pod) == identity(old)]
+    peers = [pod for pod in release.pods() if identity(pod) == identity(old)]
     name = old["metadata"]["name"]
-    check(new["metadata"]["uid"] != old["metadata"]["uid"], f"{name} was not replaced")
-    check(old["spec"].get("hostNetwork") or new["status"]["podIP"] != old["status"]["podIP"],
-          f"{name} kept its address")
+    check(len(peers) == ON_ANY_NODE.get(identity(old)[0], 1), f"{name} has no successor")
+    for new in peers:
+        check(new["metadata"]["uid"] != old["metadata"]["uid"], f"{name} was not replaced")
+        check(old["spec"].get("hostNetwork") or new["status"]["podIP"] != old["status"]["podIP"],
+              f"{name} kept its address")
 
 
 @scenario
@@ -192,7 +195,8 @@ def delete_in_turn(release: Release, nodes: Sequence[str]) -> None:
 
 def has_successor(release: Release, old: Object) -> bool:
     uids = [pod["metadata"]["uid"] for pod in release.pods()]
-    return old["metadata"]["uid"] not in uids and len(uids) == 3 * len(NODES) + 1
+    return (old["metadata"]["uid"] not in uids
+            and len(uids) == 3 * len(NODES) + sum(ON_ANY_NODE.values()))
 
 
 @scenario
@@ -200,7 +204,8 @@ def upgrade(release: Release) -> None:
     with applications(release) as apps:
         writer, before = Writer(apps, NODES[1]), release.pods()
         release.upgrade(*(f"{component}.podAnnotations.upgraded=at-{time.time_ns()}"
-                          for component in ("metadata", "server", "controller", "node")))
+                          for component in ("metadata", "server", "controller", "node",
+                                            "failover")))
         for pod in before:
             check_replaced(release, pod)
         writer.stop_and_verify(NODES[2])
@@ -264,7 +269,8 @@ def unreachable_metadata(release: Release) -> None:
     with applications(release) as apps:
         writer = Writer(apps, NODES[2])
         scale(0)
-        wait("the metadata peers are gone", lambda: len(release.pods()) == 2 * len(NODES) + 1)
+        wait("the metadata peers are gone",
+             lambda: len(release.pods()) == 2 * len(NODES) + sum(ON_ANY_NODE.values()))
         apps.claim("data")
         apps.start("app", "data", NODES[0])
         apps.await_warning("persistentvolumeclaims", "data", "metadata group")
