@@ -52,6 +52,12 @@ class Share:
              .returncode)
         return content
 
+    def fill(self) -> None:
+        """Directories take the last blocks, which the kernel does not give to buffered writes."""
+        run("kubectl", "exec", f"--namespace={NAMESPACE}", f"{self.name}-0", "--", "sh", "-c",
+            "cd /data/.ashlar-share/export; cat /dev/zero >>filler; sync filler;"
+            " while mktemp -d -p .; do :; done; ! mkdir last")
+
     def await_content(self, node: str, file: str, content: str) -> None:
         wait(f"{node} reads {file}", lambda: self._run(node, file, "nfs-cat").stdout == content)
 
@@ -178,6 +184,28 @@ def share_errors(release: Release) -> None:
         apps.claim("static", accessModes=MANY, volumeName="static")
         apps.start("static", "static", NODES[0])
         apps.await_warning("persistentvolumeclaims", "static", "NFS server", "refusing to format")
+
+
+@scenario
+def full_share(release: Release) -> None:
+    """The server starts without a free block: after a restart, and for the next first client."""
+    with applications(release) as apps, service_addresses():
+        apps.claim("full", accessModes=MANY)
+        apps.start("first", "full", NODES[0])
+        share = Share(release, "full")
+        content = share.write(NODES[0], "file")
+        share.fill()
+        old = share.pod()["metadata"]["uid"]
+        release.api.delete(f"pods/{share.name}-0", NAMESPACE)
+        wait("the next server is ready",
+             lambda: is_ready(pod := share.pod()) and pod["metadata"]["uid"] != old)
+        share.await_content(NODES[0], "file", content)
+        share.fill()
+        apps.delete_pod("first")
+        wait("the server is removed",
+             lambda: not release.api.get(f"configmaps/{share.name}", NAMESPACE))
+        apps.start("second", "full", NODES[1])
+        Share(release, "full").await_content(NODES[1], "file", content)
 
 
 @scenario

@@ -1,8 +1,10 @@
 package io.ashlar.ops.csi.nfs;
 
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.file.FileTree;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Prepares Ganesha's records of the clients that may reclaim their locks after a restart. A record
@@ -21,6 +25,8 @@ final class RecoveryRecords {
 
     /** Ganesha moves the records here until its grace period ends. */
     static final String PREVIOUS = "previous";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryRecords.class);
 
     /** The prefix with which Ganesha prints an IPv4 client of its IPv6 socket. */
     private static final String MAPPED = "::ffff:";
@@ -39,27 +45,40 @@ final class RecoveryRecords {
      *       address than its predecessor on another node did.
      *   <li>Those of an unfinished grace period become current. Ganesha would read them only once.
      * </ul>
+     *
+     * <p>The file system may be full, so only the repetitions take more space than was freed.
      */
     static Path prepare(Path parent, Share share) throws IOException {
-        Path own =
-                ShareLayout.directory(
-                        ShareLayout.directory(parent).resolve(Long.toString(share.id())));
-        Path current = ShareLayout.directory(own.resolve(CURRENT));
+        Path own = ShareLayout.directory(parent).resolve(Long.toString(share.id()));
+        for (Path other : ShareLayout.entries(parent)) {
+            if (!other.equals(own)) {
+                FileTree.delete(other);
+            }
+        }
+        Path current = ShareLayout.directory(ShareLayout.directory(own).resolve(CURRENT));
         List<Path> found = new ArrayList<>(ShareLayout.entries(current));
         found.addAll(ShareLayout.entries(ShareLayout.directory(own.resolve(PREVIOUS))));
-        Set<Path> wanted = new HashSet<>();
+        Set<String> wanted = new HashSet<>();
         for (Path record : found) {
-            variants(record.getFileName().toString(), share)
-                    .forEach(name -> wanted.add(current.resolve(name)));
-        }
-        for (Path record : wanted) {
-            ShareLayout.directory(record); // before the deletions, in case of a crash
-        }
-        found.addAll(ShareLayout.entries(parent));
-        for (Path obsolete : found) {
-            if (!wanted.contains(obsolete) && !obsolete.equals(own)) {
-                FileTree.delete(obsolete);
+            List<String> names = variants(record.getFileName().toString(), share);
+            if (names.isEmpty()) {
+                FileTree.delete(record);
+            } else {
+                Path kept = current.resolve(record.getFileName());
+                if (!Files.exists(kept)) {
+                    Files.move(record, kept);
+                } else if (!kept.equals(record)) {
+                    FileTree.delete(record);
+                }
+                wanted.addAll(names);
             }
+        }
+        try {
+            for (String name : wanted) {
+                ShareLayout.directory(current.resolve(name));
+            }
+        } catch (IOException e) {
+            LOG.warn("a client with a new address may lose its locks: {}", Reason.of(e));
         }
         return own;
     }
