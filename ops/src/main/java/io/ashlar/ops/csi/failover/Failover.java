@@ -17,11 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The periodic task that finds lost nodes, and moves their pods. One thread runs it. */
+/**
+ * The periodic task that finds lost nodes, and moves their pods. One thread runs it, and the plans
+ * run on others, so that a slow fence does not delay the detection of the next node.
+ */
 public final class Failover {
 
     private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
@@ -36,11 +41,18 @@ public final class Failover {
     private final WorkloadReader reader;
     private final Fencing fencing;
     private final int maxLostPercent;
+    private final Executor plans;
+    private final Set<String> executing = ConcurrentHashMap.newKeySet();
     private final NodeLeases leases = new NodeLeases();
     private final Map<NodeLeases.Lease, Long> examinedAt = new HashMap<>();
 
     /** No pod moves if more than one node, and more than {@code maxLostPercent}, vanish at once. */
     public Failover(MetadataRequests metadata, ShareStore shares, int maxLostPercent) {
+        this(metadata, shares, maxLostPercent, Thread::startVirtualThread);
+    }
+
+    Failover(MetadataRequests metadata, ShareStore shares, int maxLostPercent, Executor plans) {
+        this.plans = plans;
         this.api = shares.api();
         this.reader = new WorkloadReader(api, shares.namespace());
         this.fencing = new Fencing(metadata, shares);
@@ -153,11 +165,20 @@ public final class Failover {
         String name = Metadata.name(node);
         Optional<Plan> plan = Plan.of(node);
         if (plan.isPresent()) {
-            new PlanExecution(api, fencing).run(name, plan.get());
+            execute(name, plan.get());
         } else if (leases.isAlive(name) && !WorkloadReader.hasDetachedMounts(node)) {
             LostNode.unmark(node);
             api.update(Kind.NODE, node);
             LOG.info("node {} has returned, and may get pods again", name);
+        }
+    }
+
+    private void execute(String node, Plan plan) {
+        if (executing.add(node)) {
+            plans.execute(() -> {
+                attempt(() -> new PlanExecution(api, fencing).run(node, plan));
+                executing.remove(node);
+            });
         }
     }
 

@@ -9,6 +9,7 @@ import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.Ref;
 import io.ashlar.ops.csi.service.Names;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Carries out the {@link Plan} of a node as far as it can. A failed volume holds up only its pods.
+ * Carries out the {@link Plan} of a node as far as it can. A failed volume or pod delays only the
+ * pods and volumes that belong to it.
  */
 record PlanExecution(Api api, Fencing fencing) {
 
@@ -34,36 +36,21 @@ record PlanExecution(Api api, Fencing fencing) {
                         .collect(Collectors.toSet());
         List<Plan.Pod> pods =
                 plan.pods().stream().filter(pod -> present.contains(pod.uid())).toList();
+        List<Plan.Pod> left = new ArrayList<>();
         // The controller need not wait for the fences, and takes the longest to start.
-        pods.stream()
-                .filter(pod -> pod.volumes().isEmpty())
-                .forEach(pod -> delete(pod, lost(node) + ", so the pod is deleted"));
-        Map<String, String> failures = fenceAll(node, plan.volumes());
-        Set<String> kept = new HashSet<>(failures.keySet());
         for (Plan.Pod pod : pods) {
-            Optional<String> failure =
-                    pod.volumes().stream()
-                            .flatMap(volume -> Stream.ofNullable(failures.get(volume)))
-                            .findFirst();
-            if (failure.isPresent()) {
-                kept.addAll(pod.volumes());
-                Events.warnOnce(
-                        api,
-                        ref(pod),
-                        pod.uid(),
-                        "FailoverDelayed",
-                        "%s, but it cannot be fenced yet: %s".formatted(lost(node), failure.get()));
-            } else if (!pod.volumes().isEmpty()) {
-                delete(
-                        pod,
-                        "%s. It is fenced from %s, and the pod is deleted so that it can start on another node"
-                                .formatted(
-                                        lost(node),
-                                        pod.volumes().stream()
-                                                .map(Names::volumeOf)
-                                                .collect(Collectors.joining(", "))));
+            if (pod.volumes().isEmpty() && !move(node, pod, Map.of())) {
+                left.add(pod);
             }
         }
+        Map<String, String> failures = fenceAll(node, plan.volumes());
+        for (Plan.Pod pod : pods) {
+            if (!pod.volumes().isEmpty() && !move(node, pod, failures)) {
+                left.add(pod);
+            }
+        }
+        Set<String> kept = new HashSet<>(failures.keySet());
+        left.forEach(pod -> kept.addAll(pod.volumes()));
         Set<String> released =
                 plan.volumes().stream()
                         .map(Plan.Fence::handle)
@@ -71,7 +58,7 @@ record PlanExecution(Api api, Fencing fencing) {
                         .map(handle -> WorkloadReader.IN_USE_PREFIX + handle)
                         .collect(Collectors.toSet());
         current(node, plan).ifPresent(now -> release(now, released));
-        if (failures.isEmpty()) {
+        if (failures.isEmpty() && left.isEmpty()) {
             current(node, plan)
                     .ifPresent(now -> {
                         Plan.removeFrom(now);
@@ -88,9 +75,40 @@ record PlanExecution(Api api, Fencing fencing) {
         return Kind.POD.named(pod.namespace(), pod.name());
     }
 
-    private void delete(Plan.Pod pod, String message) {
-        Events.warnOnce(api, ref(pod), pod.uid(), "Failover", message);
-        api.delete(ref(pod), pod.uid(), /* force= */ true);
+    /** Deletes a pod unless one of its fences has failed, and returns whether it is gone. */
+    private boolean move(String node, Plan.Pod pod, Map<String, String> failures) {
+        Optional<String> obstacle =
+                pod.volumes().stream()
+                        .flatMap(volume -> Stream.ofNullable(failures.get(volume)))
+                        .findFirst()
+                        .map(failure -> "it cannot be fenced yet: " + failure)
+                        .or(() -> delete(node, pod));
+        obstacle.ifPresent(cause ->
+                Events.warnOnce(
+                        api,
+                        ref(pod),
+                        pod.uid(),
+                        "FailoverDelayed",
+                        lost(node) + ", but " + cause));
+        return obstacle.isEmpty();
+    }
+
+    /** Returns the cause of a failure, such as the refusal of an admission webhook. */
+    private Optional<String> delete(String node, Plan.Pod pod) {
+        String volumes =
+                pod.volumes().stream().map(Names::volumeOf).collect(Collectors.joining(", "));
+        String outcome =
+                volumes.isEmpty()
+                        ? ", so the pod is deleted"
+                        : ". It is fenced from %s, and the pod is deleted so that it can start on another node"
+                                .formatted(volumes);
+        try {
+            Events.warnOnce(api, ref(pod), pod.uid(), "Failover", lost(node) + outcome);
+            api.delete(ref(pod), pod.uid(), /* force= */ true);
+            return Optional.empty();
+        } catch (StorageException e) {
+            return Optional.of("the pod cannot be deleted yet: " + e.getMessage());
+        }
     }
 
     /** Empty if another process has finished the plan. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.common.crypt.Sha256;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -62,7 +63,7 @@ class NodeFailoverTest {
     private final Set<String> kubelets = new HashSet<>(NODES);
     private final Set<String> plugins = new HashSet<>(NODES);
     private final List<String> deletedUnfenced = new ArrayList<>();
-    private Failover failover = new Failover(metadata, shares, 49);
+    private Failover failover = new Failover(metadata, shares, 49, Runnable::run);
     private boolean polls = true;
     private long seconds;
 
@@ -260,6 +261,39 @@ class NodeFailoverTest {
     }
 
     @Test
+    void aPodThatCannotBeDeletedDelaysNoOther() {
+        volume("log", "log", FAILOVER);
+        publish("log", "n1");
+        pod("web", OWNED, "", "log");
+        api.beforeDelete =
+                pod -> {
+                    if (pod.name().equals("db")) {
+                        throw new StorageException(ErrorCode.UNAVAILABLE, "a webhook is down");
+                    }
+                };
+        lose("n1");
+        pass(60);
+        assertFalse(exists("web"));
+        assertEquals(2, node().at("/status/volumesInUse").size());
+        assertTrue(api.events("db").getLast().endsWith("cannot be deleted yet: a webhook is down"));
+        api.beforeDelete = _ -> {};
+        pass(2);
+        assertMoved();
+    }
+
+    @Test
+    void thePollsGoOnWhileAPlanRunsAndDoNotStartItAgain() {
+        List<Runnable> running = new ArrayList<>();
+        failover = new Failover(metadata, shares, 49, running::add);
+        lose("n1");
+        pass(100);
+        assertStays();
+        assertEquals(1, running.size());
+        running.getFirst().run();
+        assertMoved();
+    }
+
+    @Test
     void anotherProcessFinishesAFailoverFromAnyStepAlthoughTheNodeIsBack() {
         for (int step = 1; ; step++) {
             NodeFailoverTest run = new NodeFailoverTest();
@@ -267,7 +301,7 @@ class NodeFailoverTest {
             run.lose("n1");
             run.pass(40);
             run.api.fault = () -> {};
-            run.failover = new Failover(run.metadata, run.shares, 49);
+            run.failover = new Failover(run.metadata, run.shares, 49, Runnable::run);
             run.bringBack("n1");
             run.pass(40);
             run.assertMoved();
