@@ -319,6 +319,30 @@ class CsiIT {
         }
     }
 
+    /** A kubelet that restarts stages its volumes again, and does not unstage them first. */
+    @Test
+    void aFencedNodeStagesAVolumeThatIsPublishedAgain(LocalCluster cluster, @TempDir Path scratch)
+            throws Exception {
+        try (CsiDriver first = CsiDriver.start(cluster, scratch, "node-a")) {
+            String volume = create(first, "pvc-14", 16 * MIB, EXT4);
+            Path pod = first.at("pod");
+            use(first, volume, publish(first, volume, "node-a", EXT4), pod, EXT4);
+            Files.writeString(pod.resolve("file"), "flushed");
+            Program.run(LIMIT, "sync", "--file-system", pod.toString());
+            unpublish(first, volume, "node-a");
+            first.kill();
+            try (CsiDriver second = CsiDriver.start(cluster, scratch, "node-a")) {
+                Path notes = second.at("node-a.notes/" + volume);
+                Await.until("it detaches", LIMIT, () -> Files.exists(notes), exists -> !exists);
+                use(second, volume, publish(second, volume, "node-a", EXT4), pod, EXT4);
+                assertEquals("flushed", Files.readString(pod.resolve("file")));
+                Program.run(LIMIT, "sync", "--file-system", pod.toString());
+                leave(second, volume, pod);
+                unpublish(second, volume, "node-a");
+            }
+        }
+    }
+
     private static Volume.Source of(String volume) {
         return new Volume.Source(Optional.empty(), Optional.of(new Volume.OfVolume(volume)));
     }

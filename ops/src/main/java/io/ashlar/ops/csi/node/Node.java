@@ -71,6 +71,11 @@ public final class Node {
     /** Volumes whose final sync has failed and whose failure was already reported to the caller. */
     private final Set<String> knownLost = ConcurrentHashMap.newKeySet();
 
+    /**
+     * The devices that {@link #releaseIfFenced} has detached, by volume. They are still mounted.
+     */
+    private final Map<String, Path> released = new ConcurrentHashMap<>();
+
     public Node(Description here, ClusterCalls cluster, Disks disks, Trims trims) {
         this.trims = trims;
         this.here = here;
@@ -164,6 +169,10 @@ public final class Node {
             return disk.get().device();
         }
         disk.ifPresent(old -> detachRevoked(volume, old));
+        Optional.ofNullable(released.remove(volume))
+                .map(device -> MountTable.read().fileSystemsOf(device))
+                .filter(mountPoints -> mountPoints.contains(staging))
+                .ifPresent(mountPoints -> mountPoints.forEach(FileSystems::unmountLazily));
         if (disks.removesDevices() && MountTable.read().at(staging).isPresent()) {
             FileSystems.unmountLazily(staging); // its device is gone
         }
@@ -218,12 +227,14 @@ public final class Node {
                 volume,
                 _ -> {
                     if (disks.find(volume).equals(disk)) {
-                        // A container that restarts must find its failed file system, and not an
-                        // empty
-                        // directory of the node.
+                        // A container that restarts must find its failed file system, and not
+                        // an empty directory of the node.
                         List<Path> fileSystems =
                                 MountTable.read().fileSystemsOf(disk.get().device());
                         detachRevoked(volume, disk.get(), at -> !fileSystems.contains(at));
+                        if (!disks.removesDevices()) {
+                            released.put(volume, disk.get().device());
+                        }
                     }
                     return new Done();
                 });
@@ -331,6 +342,7 @@ public final class Node {
                     }
                     reservations.releaseUnused();
                     knownLost.remove(volume);
+                    released.remove(volume);
                     return new Done();
                 });
     }
