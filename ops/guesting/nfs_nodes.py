@@ -153,7 +153,7 @@ class Share:
         new = self.file.with_suffix(".new")
         new.write_text(json.dumps({
             "volume": self._volume, "id": 1, "version": self.version, "address": SERVICE,
-            "mountOptions": [], "clients": {
+            "mountOptions": [], "lostNodes": [], "clients": {
                 name: {"nodeId": f"node:{name}", "number": 1, "readOnly": False,
                        "addresses": addresses} for name, addresses in clients.items()}}))
         new.replace(self.file)

@@ -88,7 +88,7 @@ def await_both(stage: Stage, clients: list[Client], since: int, fault: str) -> i
           sabotage=("the next server has no records of the clients", "has got the lock|Errno 5"))
 def nfs_failover(stage: Stage) -> None:
     """two guests append to one file of a share under locks, while its server's node dies and while
-    the next server restarts; then one guest is fenced"""
+    the next server restarts; then the guests are fenced"""
     with contextlib.ExitStack() as stack:
         router, share = Router(stack.enter_context(namespace("router"))), Share(stage)
         controller = stack.enter_context(controller_of(stage))
@@ -122,6 +122,7 @@ def nfs_failover(stage: Stage) -> None:
         share.admit({"first": CLIENTS["first"]})
         new.await_version(share)
         is_fenced(stage, *clients)
+        is_refused_after_its_return(stage, clients[0], new, share)
         new.die()
         unstage(clients[0])
         stage.say("a client unmounts the share although its server is gone")
@@ -158,6 +159,19 @@ def is_fenced(stage: Stage, other: Client, fenced: Client) -> None:
         raise Failed("only the fenced client's condition must be abnormal")
     unstage(fenced)
     stage.say("a fenced client cannot write, loses its lock, is abnormal, and unmounts the share")
+
+
+def is_refused_after_its_return(stage: Stage, client: Client, server: ServerNode,
+                                share: Share) -> None:
+    """Closing a file with unwritten data blocks until a server answers."""
+    client.kubelet.do(f"exec 8>/host{client.claim.target()}/unwritten")
+    server.stop_serving()
+    client.kubelet.do("dd if=/dev/zero bs=4096 count=1 >&8 & writer=$!")
+    share.admit({})
+    server.serve(share)
+    client.kubelet.do("wait $writer; exec 8>&-; true")
+    run(*server.inside(), "test", "!", "-s", server.mount / ".ashlar-share/export/unwritten")
+    stage.say("a server without clients ends the blocked writes of its last one")
 
 
 def unstage(client: Client) -> None:

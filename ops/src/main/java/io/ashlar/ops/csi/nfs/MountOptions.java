@@ -23,7 +23,7 @@ public final class MountOptions {
     /** These would lose writes or locks in a failover, or would not reach the server. */
     private static final Set<String> REFUSED =
             words(
-                    "addr local_lock minorversion nfsvers nobarrier nolock noresvport port proto retrans sec soft softerr timeo udp vers");
+                    "addr barrier commit local_lock minorversion nfsvers nobarrier nolock noresvport port proto retrans sec soft softerr timeo udp vers");
 
     private MountOptions() {}
 

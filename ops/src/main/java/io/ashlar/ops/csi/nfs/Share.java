@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.nfs;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -12,8 +13,8 @@ import java.util.function.BiPredicate;
 
 /**
  * The state of a shared volume while it is published to nodes. The controller keeps it in a
- * ConfigMap, which the NFS server reads. A share without clients is being removed, and never gets
- * another.
+ * ConfigMap, which the NFS server reads. One that {@link #isUnused} is being removed, and never
+ * gets another client.
  *
  * @param id distinguishes the successive shares of a volume and of its clones; the time of its
  *     creation, in ms since 1970
@@ -21,6 +22,8 @@ import java.util.function.BiPredicate;
  * @param address the address of its Service; empty until that exists
  * @param mountOptions those of the server's file system
  * @param clients by the names of their nodes
+ * @param lostNodes former clients that may return with the share still mounted. Their requests
+ *     would block forever unless a server at the same address refused them
  */
 public record Share(
         String volume,
@@ -28,7 +31,8 @@ public record Share(
         long version,
         String address,
         List<String> mountOptions,
-        Map<String, Client> clients) {
+        Map<String, Client> clients,
+        List<String> lostNodes) {
 
     /** The name of the ConfigMap's entry, and so of the server's file. */
     public static final String FILE = "share.json";
@@ -50,6 +54,17 @@ public record Share(
     public Share {
         mountOptions = List.copyOf(mountOptions);
         clients = Collections.unmodifiableMap(new TreeMap<>(clients));
+        lostNodes = lostNodes.stream().distinct().sorted().toList();
+    }
+
+    /** Returns a share that has no clients and no address yet. */
+    public static Share of(String volume, long id, List<String> mountOptions) {
+        return new Share(volume, id, id, "", mountOptions, Map.of(), List.of());
+    }
+
+    @JsonIgnore
+    public boolean isUnused() {
+        return clients.isEmpty() && lostNodes.isEmpty();
     }
 
     /**
@@ -86,10 +101,14 @@ public record Share(
     private Share withClients(Map<String, Client> next) {
         return next.equals(clients)
                 ? this
-                : new Share(volume, id, version + 1, address, mountOptions, next);
+                : new Share(volume, id, version + 1, address, mountOptions, next, lostNodes);
+    }
+
+    public Share withLostNodes(List<String> nodes) {
+        return new Share(volume, id, version, address, mountOptions, clients, nodes);
     }
 
     public Share at(String serviceAddress) {
-        return new Share(volume, id, version, serviceAddress, mountOptions, clients);
+        return new Share(volume, id, version, serviceAddress, mountOptions, clients, lostNodes);
     }
 }

@@ -96,6 +96,12 @@ public final class Publishing {
                                             use.mount().orElseThrow(),
                                             readOnly)));
         }
+        if (!Names.isOfNfsServer(wanted.volume()) && sharing.isShared(volume)) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    "volume '%s' has an NFS server, so it can be used only as ReadWriteMany"
+                            .formatted(volume));
+        }
         return locks.run(
                 volume,
                 () -> {

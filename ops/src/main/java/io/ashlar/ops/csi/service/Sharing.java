@@ -47,6 +47,11 @@ public interface Sharing {
         throw Requests.invalid(mountProblem(mount).orElseThrow());
     }
 
+    /** Whether the volume has an NFS server now, which may be starting or stopping. */
+    default boolean isShared(String volume) {
+        return false;
+    }
+
     /**
      * Returns when the volume's NFS server refuses a node, or all if none is named.
      *

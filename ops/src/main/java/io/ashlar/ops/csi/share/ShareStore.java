@@ -7,6 +7,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.Kind;
+import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.Ref;
 import io.ashlar.ops.csi.nfs.NfsServer;
@@ -21,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Stores each {@link Share} in a ConfigMap, and waits for its server to apply a change. Several
@@ -131,7 +133,7 @@ public record ShareStore(
      */
     public boolean revoke(String volume, BiPredicate<String, Share.Client> revoked) {
         Optional<Share> share =
-                read(volume).map(old -> replace(old, old.share().without(revoked)).share());
+                read(volume).map(old -> replace(old, without(old.share(), revoked)).share());
         long begun = System.nanoTime();
         while (share.isPresent() && !isEnforced(share.get())) {
             sync(volume);
@@ -144,6 +146,19 @@ public record ShareStore(
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         return share.isPresent();
+    }
+
+    private Share without(Share share, BiPredicate<String, Share.Client> revoked) {
+        Share next = share.without(revoked);
+        Stream<String> lost =
+                share.clients().keySet().stream()
+                        .filter(node -> !next.clients().containsKey(node) && isLost(node));
+        return next.withLostNodes(Stream.concat(share.lostNodes().stream(), lost).toList());
+    }
+
+    /** Whether a failover has moved a node's pods, and the node has not yet cleaned up. */
+    boolean isLost(String node) {
+        return api.get(Kind.NODE.named("", node)).filter(LostNode::isMarked).isPresent();
     }
 
     /** A pod that has no node yet will start with the current list. */

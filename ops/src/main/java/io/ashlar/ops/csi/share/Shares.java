@@ -5,9 +5,9 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.kubernetes.Kind;
-import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.nfs.MountOptions;
 import io.ashlar.ops.csi.nfs.NfsServer;
@@ -86,23 +86,15 @@ public final class Shares implements Sharing {
                 volume,
                 () -> {
                     Optional<ShareStore.Stored> old = store.read(volume);
-                    if (old.isPresent() && old.get().share().clients().isEmpty()) {
+                    if (old.isPresent() && old.get().share().isUnused()) {
                         if (!servers.delete(volume)) {
                             throw stillStopping(volume);
                         }
                         old = Optional.empty();
                     }
-                    long now = clock.millis();
                     Share before =
                             old.map(ShareStore.Stored::share)
-                                    .orElseGet(() ->
-                                            new Share(
-                                                    volume,
-                                                    now,
-                                                    now,
-                                                    "",
-                                                    MountOptions.ofServer(mount.flags()),
-                                                    Map.of()));
+                                    .orElseGet(() -> newShare(volume, mount));
                     Share next = admit(before, node, nodeId, readOnly);
                     Share share =
                             servers.create(
@@ -115,6 +107,26 @@ public final class Shares implements Sharing {
                     }
                     return Map.of(NfsServer.ADDRESS, share.address());
                 });
+    }
+
+    /** The server would move the files away under a pod that has mounted the volume directly. */
+    private Share newShare(String volume, Capability.Mount mount) {
+        List<String> users =
+                metadata.volume(volume).volume().publications().rows().stream()
+                        .map(Publications.Publication::node)
+                        .toList();
+        if (!users.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    "volume '%s' cannot be shared while it is published to %s"
+                            .formatted(volume, users));
+        }
+        return Share.of(volume, clock.millis(), MountOptions.ofServer(mount.flags()));
+    }
+
+    @Override
+    public boolean isShared(String volume) {
+        return store.find(volume).isPresent();
     }
 
     private Share admit(Share share, String node, String nodeId, boolean readOnly) {
@@ -130,7 +142,7 @@ public final class Shares implements Sharing {
         }
         // The attacher repeats the call for a node whose attachment a failover has not yet
         // released.
-        if (store.api().get(Kind.NODE.named("", node)).filter(LostNode::isMarked).isPresent()) {
+        if (store.isLost(node)) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE, "node '" + node + "' is lost, and has not returned");
         }
@@ -195,13 +207,8 @@ public final class Shares implements Sharing {
                 locked(
                         volume,
                         () -> {
-                            Optional<Share> share = store.find(volume);
-                            if (share.isPresent() && !share.get().clients().isEmpty()) {
-                                throw new StorageException(
-                                        ErrorCode.IN_USE,
-                                        "volume '%s' is shared with %s"
-                                                .formatted(volume, share.get().clients().keySet()));
-                            }
+                            Optional<ShareStore.Stored> share = store.read(volume);
+                            share.ifPresent(this::makeUnused);
                             return (share.isEmpty()
                                             && store.api()
                                                     .get(store.ref(Kind.PERSISTENT_VOLUME, volume))
@@ -211,6 +218,18 @@ public final class Shares implements Sharing {
         if (!gone) {
             throw stillStopping(volume);
         }
+    }
+
+    /** A node that may never return does not prevent the deletion of a volume. */
+    private void makeUnused(ShareStore.Stored stored) {
+        Share share = stored.share();
+        if (!share.clients().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    "volume '%s' is shared with %s"
+                            .formatted(share.volume(), share.clients().keySet()));
+        }
+        store.replace(stored, share.withLostNodes(List.of()));
     }
 
     private StorageException stillStopping(String volume) {
@@ -256,7 +275,9 @@ public final class Shares implements Sharing {
     /** Returns whether the server has to be removed or updated. */
     private boolean repair(ShareStore.Stored stored) {
         Share share = stored.share();
-        if (share.clients().isEmpty()) {
+        share = share.withLostNodes(share.lostNodes().stream().filter(store::isLost).toList());
+        if (share.isUnused()) {
+            store.replace(stored, share);
             return true;
         }
         servers.reportFailure(share.volume());
@@ -276,7 +297,7 @@ public final class Shares implements Sharing {
     }
 
     private boolean isSettled(Share share) {
-        if (share.clients().isEmpty()) {
+        if (share.isUnused()) {
             return servers.delete(share.volume());
         }
         boolean enforced = store.isEnforced(share);

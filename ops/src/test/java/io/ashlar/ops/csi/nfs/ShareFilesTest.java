@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +20,7 @@ class ShareFilesTest {
     private static final String OWNER = "-(16:Linux NFSv4.1 n1)";
 
     private final Share share =
-            new Share("data", 7, 7, "", List.of(), Map.of())
+            Share.of("data", 7, List.of())
                     .with("n1", "node:n1", false, List.of("10.0.0.1", "10.244.1.0", "fd00::1"));
 
     private static List<String> tree(Path root) throws IOException {
@@ -99,7 +98,7 @@ class ShareFilesTest {
     @Test
     void theFileOfAShareKeepsItsFormat() {
         String text =
-                "{'volume':'data','id':7,'version':8,'address':'','mountOptions':[],'clients':{'n1':{'nodeId':'node:n1','number':8,'readOnly':false,'addresses':['10.0.0.1','10.244.1.0','fd00::1']}}}"
+                "{'volume':'data','id':7,'version':8,'address':'','mountOptions':[],'clients':{'n1':{'nodeId':'node:n1','number':8,'readOnly':false,'addresses':['10.0.0.1','10.244.1.0','fd00::1']}},'lostNodes':[]}"
                         .replace('\'', '"');
         assertEquals(text, share.text());
         assertEquals(share, Share.parse(text.replace("\"id\"", "\"later\":1,\"id\"")));

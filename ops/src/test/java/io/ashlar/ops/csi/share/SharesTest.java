@@ -16,9 +16,11 @@ import io.ashlar.ops.csi.MemoryApi;
 import io.ashlar.ops.csi.claim.KubernetesApi;
 import io.ashlar.ops.csi.kubernetes.Events;
 import io.ashlar.ops.csi.kubernetes.Kind;
+import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.PersistentVolumes;
 import io.ashlar.ops.csi.kubernetes.Ref;
+import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls;
 import io.ashlar.ops.csi.message.Messages;
@@ -40,6 +42,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SharesTest {
 
@@ -142,12 +145,71 @@ class SharesTest {
         assertEquals(expected, store.isEnforced(share()));
     }
 
-    @Test
-    void aCallForAClientNeverEndsThePublicationOfTheServer() {
-        MetadataRequests metadata = MetadataRequests.over(cluster);
+    private Methods publishing() {
         Methods methods = new Methods();
         new Publishing(new CsiCluster(cluster, Optional::empty), new OperationLocks(), shares)
                 .addTo(methods);
+        return methods;
+    }
+
+    @Test
+    void aVolumeIsNeverSharedAndUsedDirectlyAtOnce() {
+        VolumePublication direct = new VolumePublication(MetadataRequests.over(cluster), "data");
+        direct.publish("node:n1", false, false);
+        assertFails(ErrorCode.IN_USE, "published to [node:n1]", () -> publish("n2"));
+        assertEquals(List.of(), api.all());
+        direct.unpublish("node:n1");
+        publish("n2");
+        Capability use =
+                new Capability(
+                        Optional.empty(),
+                        Optional.of(EXT4),
+                        Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
+        byte[] call =
+                Messages.encode(
+                        new ControllerCalls.Publish(
+                                "data", "node:n1", Optional.of(use), false, Map.of()));
+        RuntimeException refusal =
+                assertThrows(
+                        RuntimeException.class,
+                        () -> publishing().call("csi.v1.Controller/ControllerPublishVolume", call));
+        assertEquals(
+                "volume 'data' has an NFS server, so it can be used only as ReadWriteMany",
+                refusal.getMessage());
+    }
+
+    /** Only a refusal ends the blocked requests of a client that returns. */
+    @ParameterizedTest
+    @ValueSource(strings = {"returns", "is deleted", "stays lost"})
+    void aServerKeepsItsAddressForALostClient(String fate) {
+        String address = publish("n1");
+        Ref node = Kind.NODE.named("", "n1");
+        ObjectNode marked = api.put(node, "{}");
+        LostNode.mark(marked);
+        marked = api.update(Kind.NODE, marked);
+        shares.unpublish("data", Optional.of("n1"));
+        shares.checkAll();
+        assertEquals(Map.of(), share().clients());
+        assertEquals(address, publish("n2"));
+        shares.unpublish("data", Optional.of("n2"));
+        shares.checkAll();
+        assertEquals(address, object(Kind.SERVICE).at("/spec/clusterIP").asText());
+        switch (fate) {
+            case "returns" -> {
+                LostNode.unmark(marked);
+                api.update(Kind.NODE, marked);
+            }
+            case "is deleted" -> api.remove(node);
+            default -> shares.remove("data");
+        }
+        shares.checkAll();
+        assertEquals(List.of(), api.all().stream().filter(name -> !name.equals(node)).toList());
+    }
+
+    @Test
+    void aCallForAClientNeverEndsThePublicationOfTheServer() {
+        MetadataRequests metadata = MetadataRequests.over(cluster);
+        Methods methods = publishing();
         publish("n1");
         new VolumePublication(metadata, "data").publish("node:n1", false, false);
         for (String id : List.of("data", "data", "data+server")) {
@@ -274,6 +336,8 @@ class SharesTest {
         "xfs,noatime,must be ext4",
         "ext4,soft,'soft'",
         "'','ro, NoLock',NoLock",
+        "'',commit=60,commit=60",
+        "'',barrier=0,barrier=0",
         "'',vers=3,vers=3"
     })
     void anUnsafeCombinationIsRefusedByName(String type, String options, String cause) {
