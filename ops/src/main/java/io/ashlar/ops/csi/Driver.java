@@ -218,7 +218,7 @@ public final class Driver implements AutoCloseable {
                             options.mostVolumes(),
                             () -> zones.ofNode(options.name(), options.zone()));
             Trims trims = trims(options, disks.get(), further, stops);
-            Node node = new Node(description, cluster, disks.get(), trims);
+            Node node = new Node(description, cluster, disks.get(), trims, options.notes());
             new NodeService(node, options.notes()).addTo(methods);
             Heartbeats heartbeats =
                     new Heartbeats(

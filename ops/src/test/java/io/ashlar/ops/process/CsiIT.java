@@ -332,13 +332,16 @@ class CsiIT {
             unpublish(first, volume, "node-a");
             first.kill();
             try (CsiDriver second = CsiDriver.start(cluster, scratch, "node-a")) {
-                Path notes = second.at("node-a.notes/" + volume);
-                Await.until("it detaches", LIMIT, () -> Files.exists(notes), exists -> !exists);
-                use(second, volume, publish(second, volume, "node-a", EXT4), pod, EXT4);
-                assertEquals("flushed", Files.readString(pod.resolve("file")));
-                Program.run(LIMIT, "sync", "--file-system", pod.toString());
-                leave(second, volume, pod);
-                unpublish(second, volume, "node-a");
+                Path note = second.at("node-a.notes/." + volume + ".released");
+                Await.until("it detaches", LIMIT, () -> Files.isSymbolicLink(note), found -> found);
+                second.kill();
+                try (CsiDriver third = CsiDriver.start(cluster, scratch, "node-a")) {
+                    use(third, volume, publish(third, volume, "node-a", EXT4), pod, EXT4);
+                    assertEquals("flushed", Files.readString(pod.resolve("file")));
+                    Program.run(LIMIT, "sync", "--file-system", pod.toString());
+                    leave(third, volume, pod);
+                    unpublish(third, volume, "node-a");
+                }
             }
         }
     }

@@ -71,12 +71,11 @@ public final class Node {
     /** Volumes whose final sync has failed and whose failure was already reported to the caller. */
     private final Set<String> knownLost = ConcurrentHashMap.newKeySet();
 
-    /**
-     * The devices that {@link #releaseIfFenced} has detached, by volume. They are still mounted.
-     */
-    private final Map<String, Path> released = new ConcurrentHashMap<>();
+    private final ReleasedDevices released;
 
-    public Node(Description here, ClusterCalls cluster, Disks disks, Trims trims) {
+    /** {@code notes} is the directory in which the plugin records its attachments. */
+    public Node(Description here, ClusterCalls cluster, Disks disks, Trims trims, Path notes) {
+        this.released = new ReleasedDevices(notes);
         this.trims = trims;
         this.here = here;
         this.cluster = cluster;
@@ -169,10 +168,11 @@ public final class Node {
             return disk.get().device();
         }
         disk.ifPresent(old -> detachRevoked(volume, old));
-        Optional.ofNullable(released.remove(volume))
+        released.find(volume)
                 .map(device -> MountTable.read().fileSystemsOf(device))
                 .filter(mountPoints -> mountPoints.contains(staging))
                 .ifPresent(mountPoints -> mountPoints.forEach(FileSystems::unmountLazily));
+        released.remove(volume);
         if (disks.removesDevices() && MountTable.read().at(staging).isPresent()) {
             FileSystems.unmountLazily(staging); // its device is gone
         }
@@ -233,7 +233,7 @@ public final class Node {
                                 MountTable.read().fileSystemsOf(disk.get().device());
                         detachRevoked(volume, disk.get(), at -> !fileSystems.contains(at));
                         if (!disks.removesDevices()) {
-                            released.put(volume, disk.get().device());
+                            released.add(volume, disk.get().device());
                         }
                     }
                     return new Done();
