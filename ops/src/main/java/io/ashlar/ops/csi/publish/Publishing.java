@@ -20,6 +20,7 @@ import io.ashlar.ops.csi.service.Sharing;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -96,26 +97,25 @@ public final class Publishing {
                                             use.mount().orElseThrow(),
                                             readOnly)));
         }
-        if (!Names.isOfNfsServer(wanted.volume()) && sharing.isShared(volume)) {
-            throw new CallFailure(
-                    Status.FAILED_PRECONDITION,
-                    "volume '%s' has an NFS server, so it can be used only as ReadWriteMany"
-                            .formatted(volume));
-        }
+        Supplier<Published> direct = () -> publishDirectly(volume, node, name, use, readOnly);
         return locks.run(
                 volume,
-                () -> {
-                    if (NodeNqn.isNodeId(node)) {
-                        return new Published(
-                                new NvmePublications(cluster, node)
-                                        .publish(volume, readOnly, use.mode().manyNodes())
-                                        .context());
-                    }
-                    String export =
-                            publication(volume).publish(node, readOnly, use.mode().manyNodes());
-                    cluster.awaitServed(volume, export, name);
-                    return new Published(Map.of(EXPORT, export));
-                });
+                Names.isOfNfsServer(wanted.volume())
+                        ? direct
+                        : () -> sharing.unlessShared(volume, direct));
+    }
+
+    private Published publishDirectly(
+            String volume, String node, String name, Capability use, boolean readOnly) {
+        if (NodeNqn.isNodeId(node)) {
+            return new Published(
+                    new NvmePublications(cluster, node)
+                            .publish(volume, readOnly, use.mode().manyNodes())
+                            .context());
+        }
+        String export = publication(volume).publish(node, readOnly, use.mode().manyNodes());
+        cluster.awaitServed(volume, export, name);
+        return new Published(Map.of(EXPORT, export));
     }
 
     private Done unpublish(Unpublish wanted) {

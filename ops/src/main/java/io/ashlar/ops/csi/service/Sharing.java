@@ -5,6 +5,7 @@ import io.ashlar.ops.csi.message.Capability;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * What the Controller calls do for file systems that several nodes write, which one NFS server
@@ -47,9 +48,12 @@ public interface Sharing {
         throw Requests.invalid(mountProblem(mount).orElseThrow());
     }
 
-    /** Whether the volume has an NFS server now, which may be starting or stopping. */
-    default boolean isShared(String volume) {
-        return false;
+    /**
+     * Publishes a volume for direct use, while it cannot get an NFS server. Fails if it has one,
+     * which may be starting or stopping. Callers make one such call per volume at a time.
+     */
+    default <T> T unlessShared(String volume, Supplier<T> publish) {
+        return publish.get();
     }
 
     /**

@@ -3,6 +3,8 @@ package io.ashlar.ops.csi.share;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
@@ -48,6 +50,9 @@ public final class Shares implements Sharing {
 
     /** The volumes whose servers are being removed, or may not have their latest clients yet. */
     private final Set<String> changing = ConcurrentHashMap.newKeySet();
+
+    /** The volumes for which {@link #unlessShared} is in progress. */
+    private final Set<String> beingPublished = ConcurrentHashMap.newKeySet();
 
     public Shares(
             MetadataRequests metadata,
@@ -111,6 +116,12 @@ public final class Shares implements Sharing {
 
     /** The server would move the files away under a pod that has mounted the volume directly. */
     private Share newShare(String volume, Capability.Mount mount) {
+        if (beingPublished.contains(volume)) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    "volume '%s' cannot be shared while it is being published for direct use"
+                            .formatted(volume));
+        }
         List<String> users =
                 metadata.volume(volume).volume().publications().rows().stream()
                         .map(Publications.Publication::node)
@@ -125,8 +136,19 @@ public final class Shares implements Sharing {
     }
 
     @Override
-    public boolean isShared(String volume) {
-        return store.find(volume).isPresent();
+    public <T> T unlessShared(String volume, Supplier<T> publish) {
+        beingPublished.add(volume);
+        try {
+            if (locked(volume, () -> store.find(volume)).isPresent()) {
+                throw new CallFailure(
+                        Status.FAILED_PRECONDITION,
+                        "volume '%s' has an NFS server, so it can be used only as ReadWriteMany"
+                                .formatted(volume));
+            }
+            return publish.get();
+        } finally {
+            beingPublished.remove(volume);
+        }
     }
 
     private Share admit(Share share, String node, String nodeId, boolean readOnly) {

@@ -178,6 +178,17 @@ class SharesTest {
                 refusal.getMessage());
     }
 
+    @Test
+    void aVolumeIsNotSharedDuringADirectPublication() {
+        assertFails(
+                ErrorCode.IN_USE,
+                "being published",
+                () -> shares.unlessShared("data", () -> publish("n2")));
+        assertEquals(List.of(), api.all());
+        publish("n2");
+        assertEquals(Set.of("n2"), share().clients().keySet());
+    }
+
     /** Only a refusal ends the blocked requests of a client that returns. */
     @ParameterizedTest
     @ValueSource(strings = {"returns", "is deleted", "stays lost"})
