@@ -11,7 +11,7 @@ data:
   {{- /* Without its NFS servers, the controller would fence one when it detaches a client from that node. */}}
   {{- range (lookup "v1" "ConfigMap" .Release.Namespace "").items }}
     {{- if dig "labels" "csi.ashlar.io/share" "" .metadata }}
-      {{- fail (printf "share.enabled cannot be false while the NFS server %s runs: stop the pods that use ReadWriteMany file systems first" .metadata.name) }}
+      {{- fail (printf "share.enabled cannot be false while the NFS server %s runs: stop the pods that use ReadWriteMany file systems first, and delete any lost node that had one" .metadata.name) }}
     {{- end }}
   {{- end }}
 {{- end }}
