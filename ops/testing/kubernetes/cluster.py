@@ -240,6 +240,8 @@ def _configure_node(home: pathlib.Path, pods: str) -> None:
         "authorization": {"mode": "AlwaysAllow"},
         "clusterDNS": [DNS], "clusterDomain": "cluster.local", "resolvConf": "",
         "cgroupsPerQOS": False, "enforceNodeAllocatable": [], "failSwapOn": False,
+        # Without control groups for its pods, the kubelet crashes when it tries to resize one.
+        "featureGates": {"InPlacePodVerticalScaling": False},
         "protectKernelDefaults": True, "oomScoreAdj": 0, "makeIPTablesUtilChains": False,
         "localStorageCapacityIsolation": False, "volumePluginDir": f"{home}/flex",
         # The machine's free space must not evict pods or delete images.
