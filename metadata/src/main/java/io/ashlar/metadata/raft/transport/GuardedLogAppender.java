@@ -12,6 +12,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -34,6 +36,8 @@ import org.slf4j.LoggerFactory;
 public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(GuardedLogAppender.class);
+
+    private static final long STEP_DOWN_TIMEOUT_MILLIS = 3000;
 
     private final ReadLease lease;
     private final AtomicLong lostFrom = new AtomicLong(-1);
@@ -111,6 +115,44 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
                 && follower.getNextIndex() > last
                 && follower.getMatchIndex() < last) {
             follower.setNextIndex(last);
+        }
+    }
+
+    /**
+     * Makes the leader step down whenever a member has a higher term. After restarting a failed
+     * appender, Ratis treats its follower as a joining peer, and ignores that follower's term. The
+     * follower would then reject this leader until the next election.
+     */
+    @Override
+    public boolean onFollowerTerm(long term) {
+        boolean handled = super.onFollowerTerm(term);
+        if (!handled
+                && isRunning()
+                && isMember()
+                && term > getServer().getInfo().getCurrentTerm()) {
+            stepDown();
+        }
+        return handled;
+    }
+
+    /** If this fails, the follower's next rejection repeats it. */
+    private void stepDown() {
+        TransferLeadershipRequest request =
+                new TransferLeadershipRequest(
+                        ClientId.randomId(),
+                        getServer().getId(),
+                        getServer().getMemberId().getGroupId(),
+                        /* callId= */ 0,
+                        /* newLeader= */ null,
+                        STEP_DOWN_TIMEOUT_MILLIS);
+        try {
+            var _ =
+                    getServer()
+                            .getRaftServer()
+                            .transferLeadershipAsync(request)
+                            .whenComplete((reply, e) -> LOG.debug("{}: {}", request, reply, e));
+        } catch (IOException e) {
+            LOG.debug("{} failed", request, e);
         }
     }
 
