@@ -38,13 +38,11 @@ class RestartedAppenderTest {
             TestGroup.await(() -> follower.getInfo().getLeaderId() != null);
             restartAppender(follower.getId());
 
+            long next = leader.getRaftLog().getNextIndex(); // that of a new leader's first entry
             long term = follower.getInfo().getCurrentTerm() + 3;
             follower.getRaftServer().requestVote(voteRequest(leader, follower, term));
-            TestGroup.registerServer(client, 2);
 
-            Division next = group.division(group.leader());
-            long committed = next.getRaftLog().getLastCommittedIndex();
-            TestGroup.await(() -> follower.getRaftLog().getLastCommittedIndex() >= committed);
+            TestGroup.await(() -> follower.getRaftLog().getLastCommittedIndex() >= next);
             assertTrue(follower.getInfo().getCurrentTerm() >= term);
         }
     }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.raft.transport;
 import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,8 +13,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -37,8 +36,6 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
 
     private static final Logger LOG = LoggerFactory.getLogger(GuardedLogAppender.class);
 
-    private static final long STEP_DOWN_TIMEOUT_MILLIS = 3000;
-
     private final ReadLease lease;
     private final AtomicLong lostFrom = new AtomicLong(-1);
     private final AtomicBoolean heartbeatAccepted = new AtomicBoolean();
@@ -55,6 +52,25 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
                         leader, (sender, reply) -> ((GuardedLogAppender) sender).received(reply)),
                 follower);
         this.lease = lease;
+        if (isMember(server, follower)) {
+            markCaughtUp(follower);
+        }
+    }
+
+    /**
+     * When Ratis replaces a member's failed appender, it treats that member as a joining peer for
+     * the rest of the term. It would ignore the member's higher term, which keeps that member out
+     * of the group, and stop its appender when another peer fails to join. Ratis has no public
+     * method to correct this.
+     */
+    private static void markCaughtUp(FollowerInfo follower) {
+        try {
+            Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
+            catchUp.setAccessible(true);
+            catchUp.invoke(follower);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Ratis has no FollowerInfoImpl.catchUp", e);
+        }
     }
 
     @Override
@@ -118,44 +134,6 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
         }
     }
 
-    /**
-     * Makes the leader step down whenever a member has a higher term. After restarting a failed
-     * appender, Ratis treats its follower as a joining peer, and ignores that follower's term. The
-     * follower would then reject this leader until the next election.
-     */
-    @Override
-    public boolean onFollowerTerm(long term) {
-        boolean handled = super.onFollowerTerm(term);
-        if (!handled
-                && isRunning()
-                && isMember()
-                && term > getServer().getInfo().getCurrentTerm()) {
-            stepDown();
-        }
-        return handled;
-    }
-
-    /** If this fails, the follower's next rejection repeats it. */
-    private void stepDown() {
-        TransferLeadershipRequest request =
-                new TransferLeadershipRequest(
-                        ClientId.randomId(),
-                        getServer().getId(),
-                        getServer().getMemberId().getGroupId(),
-                        /* callId= */ 0,
-                        /* newLeader= */ null,
-                        STEP_DOWN_TIMEOUT_MILLIS);
-        try {
-            var _ =
-                    getServer()
-                            .getRaftServer()
-                            .transferLeadershipAsync(request)
-                            .whenComplete((reply, e) -> LOG.debug("{}: {}", request, reply, e));
-        } catch (IOException e) {
-            LOG.debug("{} failed", request, e);
-        }
-    }
-
     @Override
     public GrpcServicesImpl getServerRpc() {
         return (GrpcServicesImpl)
@@ -183,7 +161,7 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
-            if (isMember()) {
+            if (isMember(getServer(), getFollower())) {
                 throw e; // Ratis restarts with a new appender
             }
             LOG.warn(
@@ -194,12 +172,11 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
         }
     }
 
-    private boolean isMember() {
+    private static boolean isMember(RaftServer.Division server, FollowerInfo follower) {
         return Optional.ofNullable(
-                        getServer()
-                                .getRaftConf()
+                        server.getRaftConf()
                                 .getPeer(
-                                        getFollowerId(),
+                                        follower.getId(),
                                         RaftPeerRole.FOLLOWER,
                                         RaftPeerRole.LISTENER))
                 .isPresent();
