@@ -78,7 +78,9 @@ class Connection:
             self._wait(lambda: self._handle.aio_command_completed(cookie))
             return None
         except nbd.Error as failure:
-            if self._handle.aio_is_dead() or self._handle.aio_is_closed():
+            # After POLLERR, libnbd keeps the handle's state. No NBD reply can carry ENOTCONN.
+            reset = failure.errno == "ENOTCONN"
+            if reset or self._handle.aio_is_dead() or self._handle.aio_is_closed():
                 raise Unavailable(f"{self.name}: disconnected") from None
             return str(failure.errno)
 

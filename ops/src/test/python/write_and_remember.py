@@ -10,6 +10,7 @@ every tenth of a second; last, one JSON object. Exit code 1 if an acknowledged w
 """
 
 import argparse
+import errno
 import json
 import random
 import select
@@ -53,7 +54,9 @@ class Follower:
         try:
             return operation(self.handle)
         except nbd.Error as e:
-            if not self.handle.aio_is_dead() and not self.handle.aio_is_closed():
+            # After POLLERR, libnbd keeps the handle's state. No NBD reply can carry ENOTCONN.
+            reset = e.errnum == errno.ENOTCONN
+            if not (reset or self.handle.aio_is_dead() or self.handle.aio_is_closed()):
                 sys.exit(f"an I/O error on a connection that lives: {e}")
             self.handle = None
             self.uris.append(self.uris.pop(0))
