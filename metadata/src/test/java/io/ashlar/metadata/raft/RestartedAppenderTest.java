@@ -1,16 +1,19 @@
 package io.ashlar.metadata.raft;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -44,6 +47,29 @@ class RestartedAppenderTest {
 
             TestGroup.await(() -> follower.getRaftLog().getLastCommittedIndex() >= next);
             assertTrue(follower.getInfo().getCurrentTerm() >= term);
+        }
+    }
+
+    /** Ratis caches its followers, and must not count the match index of the failed appender. */
+    @Test
+    void theLeaderCommitsWithThatFollowerAlone(@TempDir Path directory) {
+        try (TestGroup group = new TestGroup(directory, c -> c).startAll();
+                RaftMetadataClient client = group.client()) {
+            TestGroup.registerServer(client, 1);
+            Division leader = group.division(group.leader());
+            String other = group.follower();
+            List<RaftPeerId> spared = List.of(leader.getId(), group.division(other).getId());
+            restartAppender(
+                    leader.getRaftConf().getCurrentPeers().stream()
+                            .map(RaftPeer::getId)
+                            .filter(id -> !spared.contains(id))
+                            .findFirst()
+                            .orElseThrow());
+            group.stop(other);
+
+            TestGroup.registerServer(client, 2);
+
+            assertEquals(2, TestGroup.serverCount(client));
         }
     }
 
