@@ -384,6 +384,8 @@ tests:
   - {series: 'ashlar_cluster_problems{kind="waits-for-space"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="copy-stalled"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="faulty-link"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="node-lost"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="share-down"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="receiver-failing"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="key-missing"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="parent-overridden"}', values: '1x20 0x5'}
@@ -400,6 +402,8 @@ tests:
     - {labels: '{alertname="AshlarCopyBlocked"}', value: 1}
     - {labels: '{alertname="AshlarCopyStalled"}', value: 1}
     - {labels: '{alertname="AshlarServerImpaired"}', value: 1}
+    - {labels: '{alertname="AshlarNodeLost"}', value: 1}
+    - {labels: '{alertname="AshlarShareDown"}', value: 1}
     - {labels: '{alertname="AshlarReceiverFailing"}', value: 1}
     - {labels: '{alertname="AshlarKeyMissing"}', value: 1}
     - {labels: '{alertname="AshlarParentOverridden"}', value: 1}

@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.NvmeConnection;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -550,6 +551,20 @@ public sealed interface Query {
         /** Copies the list. */
         public ShowNode {
             volumes = List.copyOf(volumes);
+        }
+    }
+
+    /**
+     * Tells the leader the problems that a process has found in Kubernetes. They replace those of
+     * its previous report. The answer is {@link Answer.Done}.
+     *
+     * @param reporter a random number that identifies the process
+     */
+    @Internal
+    record ReportProblems(long reporter, List<Problem> problems) implements Query {
+        /** Copies the list. */
+        public ReportProblems {
+            problems = List.copyOf(problems);
         }
     }
 

@@ -30,6 +30,7 @@ public final class Catalog implements MetadataClient {
 
     private final MemoryTables tables = new MemoryTables();
     private final NodeHeartbeats nodes = new NodeHeartbeats();
+    private final KubernetesProblems kubernetes = new KubernetesProblems();
     private final Reachability reachability = new Reachability();
     private final Duration sessionTerm;
     private final LongSupplier clock;
@@ -85,6 +86,9 @@ public final class Catalog implements MetadataClient {
         if (query instanceof Query.ShowNode node) {
             return nodes.state(node, nanos());
         }
+        if (query instanceof Query.ReportProblems report) {
+            kubernetes.heard(report, nanos());
+        }
         if (query instanceof Query.ReportClients clients) {
             reachability.heard(clients);
         }
@@ -104,7 +108,8 @@ public final class Catalog implements MetadataClient {
     private GroupState group() {
         long nowMillis = clock.getAsLong();
         reachability.pollPaths(tables, nowMillis * 1_000_000);
-        Map<ServerId, ServerReport> reports = reachability.reports(tables);
+        Map<ServerId, ServerReport> reports =
+                kubernetes.addTo(reachability.reports(tables), nowMillis * 1_000_000);
         return new GroupState(
                 List.of(PEER),
                 "catalog",

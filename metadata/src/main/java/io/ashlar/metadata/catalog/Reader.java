@@ -164,7 +164,10 @@ public final class Reader {
             case Query.ShowVolumeUsage q -> UsageLists.answer(tables, group.view(), q);
             case Query.ShowAvoided() -> new Answer.Avoidance(group.view().avoided());
             case Query.ListClients q -> ClientLists.answer(tables, group.view(), q);
-            case Query.ReportSizes _, Query.ReportPaths _, Query.ReportClients _ ->
+            case Query.ReportSizes _,
+                    Query.ReportPaths _,
+                    Query.ReportClients _,
+                    Query.ReportProblems _ ->
                     new Answer.Done(); // the caller records it
             case Query.NodeHeartbeat _, Query.ShowNode _ ->
                     new Answer.NodeState(0, List.of()); // only the leader's memory has more

@@ -191,7 +191,8 @@ final class ReportCodec {
                         ? Optional.of(RecordMapper.decode(p.getProbes(), ProbeReport.class))
                         : Optional.empty(),
                 Optional.empty(),
-                Impairments.NONE);
+                Impairments.NONE,
+                List.of());
     }
 
     private static ServerReport.VolumeUse decode(Requests.VolumeUse p) {

@@ -241,6 +241,18 @@ public enum ProblemKind {
             Subject.SERVER,
             "AshlarLastPathDraining",
             "use/nvme.md#the-last-path"),
+    NODE_LOST(
+            "node-lost",
+            Severity.STOPPED,
+            Subject.NODE,
+            "AshlarNodeLost",
+            "operate/kubernetes-failover.md#pods-that-stay"),
+    SHARE_DOWN(
+            "share-down",
+            Severity.STOPPED,
+            Subject.VOLUME,
+            "AshlarShareDown",
+            "use/kubernetes-shares.md#when-the-server-stops"),
     RECEIVER_FAILING(
             "receiver-failing",
             Severity.NOTICE,
@@ -311,6 +323,8 @@ public enum ProblemKind {
         TOKEN,
         /** An NVMe host, by its NQN. */
         HOST,
+        /** A Kubernetes node. */
+        NODE,
         /** A replication group. */
         GROUP,
         /** A receiver of notifications. */

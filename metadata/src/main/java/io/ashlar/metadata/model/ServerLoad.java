@@ -37,6 +37,8 @@ import java.util.function.Consumer;
  *     report of clients
  * @param impairments the impaired parts of the whole cluster. They are never sent: the leader adds
  *     them from all servers' probes
+ * @param kubernetes the problems that the CSI driver has found. They are never sent: the leader
+ *     adds them from the driver's reports
  */
 @Internal
 public record ServerLoad(
@@ -57,7 +59,8 @@ public record ServerLoad(
         boolean nvmeOpen,
         Optional<ProbeReport> probes,
         Optional<List<AttachedClient>> clients,
-        Impairments impairments) {
+        Impairments impairments,
+        List<Problem> kubernetes) {
 
     /** The maximum number of mirrors in a report, which bounds the size of a heartbeat. */
     public static final int MAX_MIRRORS = 256;
@@ -89,6 +92,7 @@ public record ServerLoad(
         unreadable = List.copyOf(unreadable);
         stalled = List.copyOf(stalled);
         growth = List.copyOf(growth);
+        kubernetes = List.copyOf(kubernetes);
     }
 
     /** Creates a load without a demand for space. */
@@ -115,7 +119,8 @@ public record ServerLoad(
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                Impairments.NONE);
+                Impairments.NONE,
+                List.of());
     }
 
     /** Returns a copy with these latencies. */
@@ -208,6 +213,11 @@ public record ServerLoad(
         return copy(load -> load.impairments = next);
     }
 
+    /** Returns a copy with these problems in Kubernetes. */
+    public ServerLoad withKubernetes(List<Problem> next) {
+        return copy(load -> load.kubernetes = next);
+    }
+
     private ServerLoad copy(Consumer<Draft> change) {
         Draft load = new Draft(this);
         change.accept(load);
@@ -229,7 +239,8 @@ public record ServerLoad(
                 load.nvmeOpen,
                 load.probes,
                 load.clients,
-                load.impairments);
+                load.impairments,
+                load.kubernetes);
     }
 
     /** The components that a copy can change. */
@@ -252,6 +263,7 @@ public record ServerLoad(
         Optional<ProbeReport> probes;
         Optional<List<AttachedClient>> clients;
         Impairments impairments;
+        List<Problem> kubernetes;
 
         Draft(ServerLoad load) {
             devices = load.devices;
@@ -272,6 +284,7 @@ public record ServerLoad(
             probes = load.probes;
             clients = load.clients;
             impairments = load.impairments;
+            kubernetes = load.kubernetes;
         }
     }
 }

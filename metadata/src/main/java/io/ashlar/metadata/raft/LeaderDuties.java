@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
 import io.ashlar.metadata.catalog.JobScheduler;
+import io.ashlar.metadata.catalog.KubernetesProblems;
 import io.ashlar.metadata.catalog.NodeHeartbeats;
 import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Reachability;
@@ -120,6 +121,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final JobScheduler jobs =
             new JobScheduler(() -> ThreadLocalRandom.current().nextDouble());
     private final NodeHeartbeats nodes = new NodeHeartbeats();
+    private final KubernetesProblems kubernetes = new KubernetesProblems();
     private final Reachability reachability =
             new Reachability(Runtime.getRuntime().maxMemory() / SIZES_HEAP_DIVISOR);
     private final SlowDevices slowDevices;
@@ -301,6 +303,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         reachability.heard(heartbeat);
         nodes.heard(heartbeat, System.nanoTime());
         slowDevices.heard(heartbeat.report().load().devices());
+    }
+
+    @Override
+    public void heard(Query.ReportProblems report) {
+        kubernetes.heard(report, System.nanoTime());
     }
 
     @Override
@@ -557,7 +564,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 .forEach((address, name) ->
                         known.put(name, address.equals(here) ? Event.LEVEL : levels.of(address)));
         reachability.pollPaths(view, now);
-        Map<ServerId, ServerReport> reports = copies.addTo(reachability.reports(view));
+        Map<ServerId, ServerReport> reports =
+                kubernetes.addTo(copies.addTo(reachability.reports(view)), now);
         return new Observed(
                         reports,
                         Reachability.cutOff(view, reports),

@@ -1175,7 +1175,8 @@ public final class Samples {
                 new Ask.Of(new Query.ListSources(Optional.of(VOLUME))),
                 new Ask.Of(new Query.ListSources(Optional.empty())),
                 new Ask.Of(new Query.NodeHeartbeat("n1", List.of("10.0.0.1"))),
-                new Ask.Of(new Query.ShowNode("n1", List.of("db"))));
+                new Ask.Of(new Query.ShowNode("n1", List.of("db"))),
+                new Ask.Of(new Query.ReportProblems(7, List.of(new Problem("k", "s", "m")))));
     }
 
     static List<Reply> replies() {

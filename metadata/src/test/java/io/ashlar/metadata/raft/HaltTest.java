@@ -59,6 +59,9 @@ class HaltTest {
         public void heard(Query.ReportClients clients) {}
 
         @Override
+        public void heard(Query.ReportProblems report) {}
+
+        @Override
         public NodeHeartbeats nodes() {
             return new NodeHeartbeats();
         }

@@ -42,7 +42,9 @@ final class Announcements {
             Map.of(
                     ProblemKind.COPY_STALLED.id(), Duration.ofMinutes(15),
                     ProblemKind.SLOW_PEER.id(), Duration.ofMinutes(15),
-                    ProblemKind.HOST_PATHS.id(), Duration.ofMinutes(1));
+                    ProblemKind.HOST_PATHS.id(), Duration.ofMinutes(1),
+                    ProblemKind.NODE_LOST.id(), Duration.ofMinutes(2),
+                    ProblemKind.SHARE_DOWN.id(), Duration.ofMinutes(2));
 
     /** A server that has restarted needs hours to know again how fast its devices fill. */
     private static final Duration FILLING_MEMORY = Duration.ofHours(6);

@@ -60,6 +60,10 @@ class ClusterRemediesTest extends Remedies {
                     "metadata/raft/StrengthTest#tellsWhatOneMoreLossWouldDo",
                     ProblemKind.RECEIVER_FAILING.id(),
                     "ops/cli/NotifyCliTest#aReceiverThatFailsIsRepairedAndTested",
+                    ProblemKind.NODE_LOST.id(),
+                    "ops/csi/failover/NodeFailoverTest#aPodThatStaysOnALostNodeIsAProblemOfTheCluster",
+                    ProblemKind.SHARE_DOWN.id(),
+                    "ops/csi/share/SharesTest#aServerThatIsNotReadyForAMinuteIsAProblemOfTheCluster",
                     ProblemKind.NO_SPARE_CAPACITY.id(),
                     "metadata/catalog/SpareCapacityTest#theAdvisedDeviceEndsTheWarning");
 

@@ -139,6 +139,9 @@ public final class Problems {
         problems.addAll(SpareCapacity.find(tables, leader));
         problems.addAll(GroupRedundancy.find(tables, leader));
         problems.addAll(new HostHealth(tables, leader).problems());
+        leader.reports().values().stream()
+                .findAny()
+                .ifPresent(report -> problems.addAll(report.load().kubernetes()));
         problems.removeIf(problem -> DrillVolume.isName(problem.subject()));
         return problems;
     }

@@ -379,6 +379,10 @@ public final class CatalogStateMachine extends BaseStateMachine {
                     new Reply.Answered(leadership.nodes().heard(heartbeat, System.nanoTime()));
             case Ask.Of(Query.ShowNode node) ->
                     new Reply.Answered(leadership.nodes().state(node, System.nanoTime()));
+            case Ask.Of(Query.ReportProblems report) -> {
+                leadership.heard(report);
+                yield new Reply.Answered(new Answer.Done());
+            }
             case Ask.Of(Query.ReportClients clients) -> {
                 leadership.heard(clients);
                 yield new Reply.Answered(new Answer.Done());

@@ -43,6 +43,9 @@ public interface Leadership {
     /** Records the clients that a storage server reports. */
     void heard(Query.ReportClients clients);
 
+    /** Records the problems that the CSI driver reports. */
+    void heard(Query.ReportProblems report);
+
     /** Returns the heartbeats of the CSI node plugins. */
     NodeHeartbeats nodes();
 

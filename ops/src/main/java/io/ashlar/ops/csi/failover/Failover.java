@@ -9,6 +9,7 @@ import io.ashlar.ops.csi.kubernetes.Events;
 import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.kubernetes.Metadata;
+import io.ashlar.ops.csi.service.ProblemReports;
 import io.ashlar.ops.csi.share.ShareStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,10 +41,12 @@ public final class Failover {
     private final Api api;
     private final WorkloadReader reader;
     private final Fencing fencing;
+    private final ProblemReports reports;
     private final int maxLostPercent;
     private final Executor plans;
     private final Set<String> executing = ConcurrentHashMap.newKeySet();
     private final NodeLeases leases = new NodeLeases();
+    private final LostNodeProblems problems = new LostNodeProblems();
     private final Map<NodeLeases.Lease, Long> examinedAt = new HashMap<>();
 
     /** No pod moves if more than one node, and more than {@code maxLostPercent}, vanish at once. */
@@ -56,6 +59,7 @@ public final class Failover {
         this.api = shares.api();
         this.reader = new WorkloadReader(api, shares.namespace());
         this.fencing = new Fencing(metadata, shares);
+        this.reports = new ProblemReports(metadata);
         this.maxLostPercent = maxLostPercent;
     }
 
@@ -89,21 +93,33 @@ public final class Failover {
                                     .ifPresent(node -> examine(node, lease, now)));
                 }
             }
-            api.list(Kind.NODE, "", Api.withLabel(LostNode.KEY))
-                    .forEach(node -> attempt(() -> advance(node)));
+            List<ObjectNode> marked = api.list(Kind.NODE, "", Api.withLabel(LostNode.KEY));
+            marked.forEach(node -> attempt(() -> advance(node)));
+            reports.send(
+                    problems.retain(
+                            leases.expired().stream().map(NodeLeases.Lease::node).toList(),
+                            marked.stream()
+                                    .filter(node -> Plan.of(node).isPresent())
+                                    .map(Metadata::name)
+                                    .toList()));
         });
     }
 
     /** Stores a plan if a node that Kubernetes has lost is lost to Ashlar too. */
     private void examine(ObjectNode node, NodeLeases.Lease lease, long now) {
         String name = lease.node();
-        if (Plan.of(node).isPresent() || !fencing.isSilent(name, List.of())) {
+        if (Plan.of(node).isPresent()) {
+            return;
+        }
+        if (!fencing.isSilent(name, List.of())) {
+            problems.alive(name);
             return;
         }
         Workloads workloads = reader.read(node);
         List<Workloads.Pod> pods = workloads.decided();
         Plan plan = plan(name, pods, workloads.unused());
         if (!fencing.isSilent(name, plan.volumes())) {
+            problems.alive(name);
             return;
         }
         Optional<String> stop = reasonToStop(lease);
@@ -126,6 +142,21 @@ public final class Failover {
             plan.addTo(node);
             api.update(Kind.NODE, node);
         }
+        problems.staying(name, stopped(name, pods, stop.isPresent()), stop);
+    }
+
+    /** Returns the pods with volumes that stay on a node, unless one of them still writes. */
+    private List<Workloads.Pod> stopped(String node, List<Workloads.Pod> pods, boolean allStay) {
+        List<Workloads.Pod> staying =
+                pods.stream()
+                        .filter(pod -> !pod.volumes().isEmpty() && (allStay || !pod.moves()))
+                        .toList();
+        List<Plan.Fence> volumes =
+                staying.stream()
+                        .flatMap(pod -> pod.volumes().stream())
+                        .map(handle -> fencing.accessOf(node, handle))
+                        .toList();
+        return staying.isEmpty() || fencing.isSilent(node, volumes) ? staying : List.of();
     }
 
     private Optional<String> reasonToStop(NodeLeases.Lease lease) {
@@ -176,7 +207,8 @@ public final class Failover {
     private void execute(String node, Plan plan) {
         if (executing.add(node)) {
             plans.execute(() -> {
-                attempt(() -> new PlanExecution(api, fencing).run(node, plan));
+                attempt(() ->
+                        problems.attempted(node, new PlanExecution(api, fencing).run(node, plan)));
                 executing.remove(node);
             });
         }

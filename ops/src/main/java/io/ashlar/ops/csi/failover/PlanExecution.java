@@ -9,8 +9,8 @@ import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.Ref;
 import io.ashlar.ops.csi.service.Names;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +27,8 @@ record PlanExecution(Api api, Fencing fencing) {
 
     private static final int PARALLEL_FENCES = 16;
 
-    /** Removes the plan from the node once it is done. */
-    void run(String node, Plan plan) {
+    /** Removes the plan from the node once it is done, and otherwise returns why it is not. */
+    Optional<String> run(String node, Plan plan) {
         // A kubelet can write its node's annotations, and must not reach the pods of other nodes.
         Set<String> present =
                 api.list(Kind.POD, "", Api.withField("spec.nodeName=" + node)).stream()
@@ -36,21 +36,21 @@ record PlanExecution(Api api, Fencing fencing) {
                         .collect(Collectors.toSet());
         List<Plan.Pod> pods =
                 plan.pods().stream().filter(pod -> present.contains(pod.uid())).toList();
-        List<Plan.Pod> left = new ArrayList<>();
+        Map<Plan.Pod, String> left = new LinkedHashMap<>();
         // The controller need not wait for the fences, and takes the longest to start.
         for (Plan.Pod pod : pods) {
-            if (pod.volumes().isEmpty() && !move(node, pod, Map.of())) {
-                left.add(pod);
+            if (pod.volumes().isEmpty()) {
+                move(node, pod, Map.of()).ifPresent(cause -> left.put(pod, cause));
             }
         }
         Map<String, String> failures = fenceAll(node, plan.volumes());
         for (Plan.Pod pod : pods) {
-            if (!pod.volumes().isEmpty() && !move(node, pod, failures)) {
-                left.add(pod);
+            if (!pod.volumes().isEmpty()) {
+                move(node, pod, failures).ifPresent(cause -> left.put(pod, cause));
             }
         }
         Set<String> kept = new HashSet<>(failures.keySet());
-        left.forEach(pod -> kept.addAll(pod.volumes()));
+        left.keySet().forEach(pod -> kept.addAll(pod.volumes()));
         Set<String> released =
                 plan.volumes().stream()
                         .map(Plan.Fence::handle)
@@ -58,13 +58,16 @@ record PlanExecution(Api api, Fencing fencing) {
                         .map(handle -> WorkloadReader.IN_USE_PREFIX + handle)
                         .collect(Collectors.toSet());
         current(node, plan).ifPresent(now -> release(now, released));
-        if (failures.isEmpty() && left.isEmpty()) {
+        Optional<String> delay =
+                Stream.concat(left.values().stream(), failures.values().stream()).findFirst();
+        if (delay.isEmpty()) {
             current(node, plan)
                     .ifPresent(now -> {
                         Plan.removeFrom(now);
                         api.update(Kind.NODE, now);
                     });
         }
+        return delay;
     }
 
     static String lost(String node) {
@@ -75,8 +78,8 @@ record PlanExecution(Api api, Fencing fencing) {
         return Kind.POD.named(pod.namespace(), pod.name());
     }
 
-    /** Deletes a pod unless one of its fences has failed, and returns whether it is gone. */
-    private boolean move(String node, Plan.Pod pod, Map<String, String> failures) {
+    /** Deletes a pod unless one of its fences has failed. Returns why it stays, if it does. */
+    private Optional<String> move(String node, Plan.Pod pod, Map<String, String> failures) {
         Optional<String> obstacle =
                 pod.volumes().stream()
                         .flatMap(volume -> Stream.ofNullable(failures.get(volume)))
@@ -90,7 +93,7 @@ record PlanExecution(Api api, Fencing fencing) {
                         pod.uid(),
                         "FailoverDelayed",
                         lost(node) + ", but " + cause));
-        return obstacle.isEmpty();
+        return obstacle;
     }
 
     /** Returns the cause of a failure, such as the refusal of an admission webhook. */

@@ -7,7 +7,6 @@ import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.csi.kubernetes.Api;
-import io.ashlar.ops.csi.kubernetes.Events;
 import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.PersistentVolumes;
@@ -16,7 +15,6 @@ import io.ashlar.ops.csi.nfs.NfsServer;
 import io.ashlar.ops.csi.nfs.Share;
 import io.ashlar.ops.csi.service.Identity;
 import io.ashlar.ops.csi.service.Names;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -228,46 +226,5 @@ final class ServerObjects {
         }
         store.sync(volume);
         return false;
-    }
-
-    /** Repeats the last warning of a server that is not ready on the user's claim. */
-    void reportFailure(String volume) {
-        Ref name = store.ref(Kind.POD, volume);
-        Optional<ObjectNode> pod = api.get(name);
-        if (pod.isEmpty() || pod.get().at("/status/containerStatuses/0/ready").asBoolean()) {
-            return;
-        }
-        Optional<String> warning =
-                api
-                        .list(
-                                Kind.EVENT,
-                                store.namespace(),
-                                Api.withField(
-                                        "type=Warning,involvedObject.uid="
-                                                + Metadata.uid(pod.get())))
-                        .stream()
-                        .filter(event -> !isNormalAtStart(event, pod.get()))
-                        .max(Comparator.comparing(event -> event.path("lastTimestamp").asText("")))
-                        .map(event -> event.path("message").asText());
-        Optional<JsonNode> claim =
-                warning.flatMap(_ -> PersistentVolumes.find(api, volume))
-                        .map(original -> original.at("/spec/claimRef"))
-                        .filter(JsonNode::isObject);
-        if (claim.isPresent()) {
-            Events.warnOnce(
-                    api,
-                    Kind.CLAIM.named(
-                            claim.get().path("namespace").asText(),
-                            claim.get().path("name").asText()),
-                    claim.get().path("uid").asText(),
-                    "NfsServerNotReady",
-                    "the NFS server %s is not ready: %s".formatted(name, warning.orElseThrow()));
-        }
-    }
-
-    private static boolean isNormalAtStart(JsonNode event, JsonNode pod) {
-        String reason = event.path("reason").asText();
-        return reason.equals("Unhealthy")
-                || (reason.equals("FailedScheduling") && pod.path("spec").has("nodeName"));
     }
 }

@@ -14,10 +14,12 @@ import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.nfs.MountOptions;
 import io.ashlar.ops.csi.nfs.NfsServer;
 import io.ashlar.ops.csi.nfs.Share;
+import io.ashlar.ops.csi.service.ProblemReports;
 import io.ashlar.ops.csi.service.Sharing;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +46,8 @@ public final class Shares implements Sharing {
     private final MetadataRequests metadata;
     private final ShareStore store;
     private final ServerObjects servers;
+    private final ServerHealth health;
+    private final ProblemReports reports;
     private final InstantSource clock;
     private final List<ReentrantLock> locks =
             Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
@@ -62,6 +66,8 @@ public final class Shares implements Sharing {
         this.metadata = metadata;
         this.store = store;
         this.servers = new ServerObjects(store, podTemplate);
+        this.health = new ServerHealth(store, clock);
+        this.reports = new ProblemReports(metadata);
         this.clock = clock;
     }
 
@@ -281,10 +287,18 @@ public final class Shares implements Sharing {
     /** Finishes interrupted calls, restores deleted objects, and follows the nodes' addresses. */
     void checkAll() {
         changing.clear(); // a server that never starts must not be polled every second
-        attempt(() ->
-                store.configMaps()
-                        .forEach(each ->
-                                attempt(() -> check(ShareStore.Stored.of(each).share().volume()))));
+        attempt(() -> {
+            Set<String> shared = new HashSet<>();
+            for (ObjectNode configMap : store.configMaps()) {
+                attempt(() -> {
+                    Share share = ShareStore.Stored.of(configMap).share();
+                    shared.add(share.volume());
+                    attempt(() -> health.check(share));
+                    check(share.volume());
+                });
+            }
+            reports.send(health.retain(shared));
+        });
     }
 
     private void check(String volume) {
@@ -302,7 +316,6 @@ public final class Shares implements Sharing {
             store.replace(stored, share);
             return true;
         }
-        servers.reportFailure(share.volume());
         for (Map.Entry<String, Share.Client> client : stored.share().clients().entrySet()) {
             share = withCurrentAddresses(share, client.getKey(), client.getValue());
         }

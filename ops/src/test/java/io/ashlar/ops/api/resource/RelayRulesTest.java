@@ -44,6 +44,7 @@ class RelayRulesTest {
             ListReplanned ListRewrites ListSubsystems ListTokens ListUnusedLeases NextDrill
             ReadStore ReportPaths ReportSizes RunnerHeartbeat SelectNeededMirrors ShowSpace
             ListHostKeys ListReceivers ReportClients ShowAvoided ListSources NodeHeartbeat ShowNode
+            ReportProblems
             """;
 
     private final Call call = TestCalls.anonymous(new FaultyClient());

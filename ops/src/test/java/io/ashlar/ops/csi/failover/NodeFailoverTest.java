@@ -9,8 +9,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.ops.action.volume.VolumePublication;
@@ -156,6 +159,18 @@ class NodeFailoverTest {
         return api.get(NODE).orElseThrow();
     }
 
+    private List<String> problems() {
+        return metadata.ask(new Query.ShowStatus(), Answer.Status.class).problems().stream()
+                .filter(problem -> problem.is(ProblemKind.NODE_LOST))
+                .map(Problem::message)
+                .toList();
+    }
+
+    private void assertProblem(String text) {
+        List<String> problems = problems();
+        assertTrue(problems.size() == 1 && problems.getFirst().contains(text), problems::toString);
+    }
+
     private void assertStays() {
         assertTrue(exists("db"));
         assertTrue(publishedTo("data").contains("node:n1"));
@@ -169,6 +184,7 @@ class NodeFailoverTest {
         assertEquals(
                 "[\"kubernetes.io/csi/other^x\"]", node().at("/status/volumesInUse").toString());
         assertEquals(Optional.empty(), Plan.of(node()));
+        assertEquals(List.of(), problems());
     }
 
     private void assertRefused(String pod, String cause) {
@@ -178,6 +194,7 @@ class NodeFailoverTest {
                         && events.getFirst().startsWith("FailoverRefused")
                         && events.getFirst().contains(cause),
                 events::toString);
+        assertProblem("lost node n1, but the pod shop/");
     }
 
     @Test
@@ -211,6 +228,40 @@ class NodeFailoverTest {
         pass(600);
         assertStays();
         assertEquals(List.of(), api.events("db"));
+        assertEquals(0, cluster.asked(Query.ReportProblems.class));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node returns", "plugin returns", "pod is evicted", "pod writes"})
+    void aPodThatStaysOnALostNodeIsAProblemOfTheCluster(String remedy) {
+        volume("data", "data", "'volumeAttributes': {'failover': 'false'}");
+        lose("n1");
+        pass(300);
+        assertProblem("shop/db stays there, because its volume 'data' does not have failover");
+        switch (remedy) {
+            case "node returns" -> bringBack("n1");
+            case "plugin returns" -> plugins.add("n1");
+            case "pod is evicted" -> api.remove(Kind.POD.named("shop", "db"));
+            default ->
+                    cluster.report(
+                            1, List.of(new ServerReport.VolumeUse("data", 0, 0, 0, 400, 0, 0, 0)));
+        }
+        pass(18);
+        assertEquals(List.of(), problems());
+    }
+
+    @Test
+    void aReportWhoseReplyWasLostIsWithdrawn() {
+        pod("db", "", "", "data");
+        FaultyClient.Rule<Query.ReportProblems> lost =
+                cluster.on(Query.ReportProblems.class).loseReply();
+        lose("n1");
+        pass(60);
+        assertProblem("no controller");
+        lost.end();
+        bringBack("n1");
+        pass(2);
+        assertEquals(List.of(), problems());
     }
 
     @Test
@@ -276,6 +327,7 @@ class NodeFailoverTest {
         assertFalse(exists("web"));
         assertEquals(2, node().at("/status/volumesInUse").size());
         assertTrue(api.events("db").getLast().endsWith("cannot be deleted yet: a webhook is down"));
+        assertProblem("cannot be deleted yet: a webhook is down");
         api.beforeDelete = _ -> {};
         pass(2);
         assertMoved();
@@ -303,7 +355,7 @@ class NodeFailoverTest {
             run.api.fault = () -> {};
             run.failover = new Failover(run.metadata, run.shares, 49, Runnable::run);
             run.bringBack("n1");
-            run.pass(40);
+            run.pass(62); // the dead process's last report expires
             run.assertMoved();
             assertFalse(LostNode.isMarked(run.node()));
             if (left.get() >= 0) {

@@ -8,7 +8,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.action.volume.VolumePublication;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.CsiCluster;
@@ -31,7 +34,7 @@ import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +57,7 @@ class SharesTest {
     private final AtomicLong enforced = new AtomicLong();
     private final ShareStore store =
             new ShareStore(api, "ashlar", _ -> enforced.get(), Duration.ZERO);
+    private Instant now = Instant.now();
     private Shares shares = controller("old");
 
     SharesTest() {
@@ -64,7 +68,7 @@ class SharesTest {
     private Shares controller(String image) {
         ObjectNode template = Metadata.JSON.createObjectNode();
         template.withArray("/spec/containers").addObject().put("image", image);
-        return new Shares(MetadataRequests.over(cluster), store, template, InstantSource.system());
+        return new Shares(MetadataRequests.over(cluster), store, template, () -> now);
     }
 
     private void heartbeat(String node, String... addresses) {
@@ -340,6 +344,40 @@ class SharesTest {
         shares.checkAll();
         assertTrue(
                 api.events("uploads").getFirst().endsWith("is not ready: refusing to format it"));
+        assertTrue(problemsAfter(60).getFirst().endsWith("last warning is: refusing to format it"));
+    }
+
+    private List<String> problemsAfter(int seconds) {
+        now = now.plusSeconds(seconds);
+        shares.checkAll();
+        return ((Answer.Status) cluster.ask(new Query.ShowStatus()))
+                .problems().stream()
+                        .filter(problem -> problem.is(ProblemKind.SHARE_DOWN))
+                        .map(Problem::message)
+                        .toList();
+    }
+
+    private void setReady(String status) {
+        api.remove(store.ref(Kind.POD, "data"));
+        api.put(
+                store.ref(Kind.POD, "data"),
+                "{'status': {'containerStatuses': [{'ready': true}], 'conditions': [{'type': 'Ready', 'status': '%s'}]}}"
+                        .formatted(status));
+    }
+
+    @Test
+    void aServerThatIsNotReadyForAMinuteIsAProblemOfTheCluster() {
+        publish("n1");
+        assertEquals(List.of(), problemsAfter(0));
+        assertEquals(List.of(), problemsAfter(59));
+        assertEquals(1, problemsAfter(1).size(), "its pod was not created");
+        setReady("True");
+        assertEquals(List.of(), problemsAfter(600));
+        setReady("False"); // its node is dead
+        assertEquals(List.of(), problemsAfter(15));
+        assertTrue(problemsAfter(60).getFirst().contains("volume 'data' is not ready"));
+        shares.unpublish("data", Optional.of("n1"));
+        assertEquals(List.of(), problemsAfter(15));
     }
 
     @ParameterizedTest

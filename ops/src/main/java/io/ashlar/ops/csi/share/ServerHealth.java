@@ -1,0 +1,122 @@
+package io.ashlar.ops.csi.share;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.ops.csi.kubernetes.Api;
+import io.ashlar.ops.csi.kubernetes.Events;
+import io.ashlar.ops.csi.kubernetes.Kind;
+import io.ashlar.ops.csi.kubernetes.Metadata;
+import io.ashlar.ops.csi.kubernetes.PersistentVolumes;
+import io.ashlar.ops.csi.kubernetes.Ref;
+import io.ashlar.ops.csi.nfs.Share;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds the NFS servers that are not ready, and says why. Not thread-safe. */
+final class ServerHealth {
+
+    /** A server normally starts or moves within this time. */
+    private static final Duration START_TIME = Duration.ofMinutes(1);
+
+    private record Outage(Instant since, Optional<String> warning) {}
+
+    private final ShareStore store;
+    private final Api api;
+    private final InstantSource clock;
+    private final Map<String, Outage> outages = new HashMap<>();
+
+    ServerHealth(ShareStore store, InstantSource clock) {
+        this.store = store;
+        this.api = store.api();
+        this.clock = clock;
+    }
+
+    /** Repeats the last warning of a server that is not ready on the user's claim. */
+    void check(Share share) {
+        String volume = share.volume();
+        Optional<ObjectNode> pod = api.get(store.ref(Kind.POD, volume));
+        if (share.clients().isEmpty() || pod.filter(ServerHealth::isReady).isPresent()) {
+            outages.remove(volume);
+            return;
+        }
+        Outage before = outages.get(volume);
+        Optional<String> warning = pod.flatMap(this::lastWarning);
+        outages.put(volume, new Outage(before == null ? clock.instant() : before.since(), warning));
+        warning.ifPresent(text -> warnClaim(volume, text));
+    }
+
+    /** Forgets all volumes but these, and returns the problems of their servers. */
+    List<Problem> retain(Collection<String> shared) {
+        outages.keySet().retainAll(shared);
+        Instant late = clock.instant().minus(START_TIME);
+        return outages.entrySet().stream()
+                .filter(each -> !each.getValue().since().isAfter(late))
+                .map(each -> problem(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    private Problem problem(String volume, Outage outage) {
+        Ref pod = store.ref(Kind.POD, volume);
+        return ProblemKind.SHARE_DOWN.of(
+                volume,
+                "the NFS server of volume '%s' is not ready, so its clients wait: check the pod %s%s"
+                        .formatted(
+                                volume,
+                                pod,
+                                outage.warning()
+                                        .map(text -> ", whose last warning is: " + text)
+                                        .orElse("")));
+    }
+
+    /** The containers of a pod on a dead node keep their status. */
+    private static boolean isReady(JsonNode pod) {
+        return pod.at("/status/conditions")
+                .valueStream()
+                .anyMatch(condition ->
+                        condition.path("type").asText().equals("Ready")
+                                && condition.path("status").asText().equals("True"));
+    }
+
+    private Optional<String> lastWarning(JsonNode pod) {
+        return api
+                .list(
+                        Kind.EVENT,
+                        store.namespace(),
+                        Api.withField("type=Warning,involvedObject.uid=" + Metadata.uid(pod)))
+                .stream()
+                .filter(event -> !isNormalAtStart(event, pod))
+                .max(Comparator.comparing(event -> event.path("lastTimestamp").asText("")))
+                .map(event -> event.path("message").asText());
+    }
+
+    private static boolean isNormalAtStart(JsonNode event, JsonNode pod) {
+        String reason = event.path("reason").asText();
+        return reason.equals("Unhealthy")
+                || (reason.equals("FailedScheduling") && pod.path("spec").has("nodeName"));
+    }
+
+    private void warnClaim(String volume, String warning) {
+        PersistentVolumes.find(api, volume)
+                .map(original -> original.at("/spec/claimRef"))
+                .filter(JsonNode::isObject)
+                .ifPresent(claim ->
+                        Events.warnOnce(
+                                api,
+                                Kind.CLAIM.named(
+                                        claim.path("namespace").asText(),
+                                        claim.path("name").asText()),
+                                claim.path("uid").asText(),
+                                "NfsServerNotReady",
+                                "the NFS server %s is not ready: %s"
+                                        .formatted(store.ref(Kind.POD, volume), warning)));
+    }
+}
