@@ -131,6 +131,20 @@ groups:
     annotations:
       summary: "a copy waits for space, or a block is unreadable: {{ $labels.kind }}"
       command: ashlar explain
+  - alert: AshlarNodeLost
+    expr: max(ashlar_cluster_problems{kind="node-lost"}) > 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: pods with Ashlar volumes stay on a lost Kubernetes node
+      command: ashlar explain
+  - alert: AshlarShareDown
+    expr: max(ashlar_cluster_problems{kind="share-down"}) > 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: the NFS server of a ReadWriteMany claim is not ready, and its clients wait
+      command: ashlar explain
   - alert: AshlarReceiverFailing
     expr: max(ashlar_cluster_problems{kind="receiver-failing"}) > 0
     for: 15m
