@@ -25,9 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +39,6 @@ public final class Shares implements Sharing {
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(15);
     private static final Duration CHANGE_INTERVAL = Duration.ofSeconds(1);
-    private static final int LOCKS = 64;
 
     private final MetadataRequests metadata;
     private final ShareStore store;
@@ -49,8 +46,7 @@ public final class Shares implements Sharing {
     private final ServerHealth health;
     private final ProblemReports reports;
     private final InstantSource clock;
-    private final List<ReentrantLock> locks =
-            Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
+    private final VolumeLocks locks = new VolumeLocks();
 
     /** The volumes whose servers are being removed, or may not have their latest clients yet. */
     private final Set<String> changing = ConcurrentHashMap.newKeySet();
@@ -71,16 +67,6 @@ public final class Shares implements Sharing {
         this.clock = clock;
     }
 
-    private <T> T locked(String volume, Supplier<T> work) {
-        ReentrantLock lock = locks.get(Math.floorMod(volume.hashCode(), LOCKS));
-        lock.lock();
-        try {
-            return work.get();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     @Override
     public Optional<String> mountProblem(Capability.Mount mount) {
         return mount.fsType().equals("xfs")
@@ -93,7 +79,7 @@ public final class Shares implements Sharing {
     public Map<String, String> publish(
             String volume, String node, String nodeId, Capability.Mount mount, boolean readOnly) {
         long bytes = metadata.volume(volume).volume().sizeBytes();
-        return locked(
+        return locks.locked(
                 volume,
                 () -> {
                     Optional<ShareStore.Stored> old = store.read(volume);
@@ -145,7 +131,7 @@ public final class Shares implements Sharing {
     public <T> T unlessShared(String volume, Supplier<T> publish) {
         beingPublished.add(volume);
         try {
-            if (locked(volume, () -> store.find(volume)).isPresent()) {
+            if (locks.locked(volume, () -> store.find(volume)).isPresent()) {
                 throw new CallFailure(
                         Status.FAILED_PRECONDITION,
                         "volume '%s' has an NFS server, so it can be used only as ReadWriteMany"
@@ -221,7 +207,7 @@ public final class Shares implements Sharing {
 
     @Override
     public void grow(String volume, long bytes) {
-        if (!locked(volume, () -> servers.grow(volume, bytes))) {
+        if (!locks.locked(volume, () -> servers.grow(volume, bytes))) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,
                     "volume '%s' has grown, and its file system has not yet: see the claim %s"
@@ -232,7 +218,7 @@ public final class Shares implements Sharing {
     @Override
     public void remove(String volume) {
         boolean gone =
-                locked(
+                locks.locked(
                         volume,
                         () -> {
                             Optional<ShareStore.Stored> share = store.read(volume);
@@ -302,7 +288,8 @@ public final class Shares implements Sharing {
     }
 
     private void check(String volume) {
-        boolean changed = locked(volume, () -> store.read(volume).map(this::repair).orElse(false));
+        boolean changed =
+                locks.locked(volume, () -> store.read(volume).map(this::repair).orElse(false));
         if (changed) {
             advance(volume);
         }
@@ -326,7 +313,7 @@ public final class Shares implements Sharing {
 
     private void advance(String volume) {
         changing.remove(volume);
-        if (!locked(volume, () -> store.find(volume).map(this::isSettled).orElse(true))) {
+        if (!locks.locked(volume, () -> store.find(volume).map(this::isSettled).orElse(true))) {
             changing.add(volume);
         }
     }

@@ -40,6 +40,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -191,6 +194,27 @@ class SharesTest {
         assertEquals(List.of(), api.all());
         publish("n2");
         assertEquals(Set.of("n2"), share().clients().keySet());
+    }
+
+    @Test
+    void aSlowCallDelaysOnlyItsOwnVolume() throws InterruptedException {
+        VolumeLocks locks = new VolumeLocks();
+        List<String> order = new CopyOnWriteArrayList<>();
+        Thread same = new Thread(() -> locks.locked("Aa", () -> order.add("same")));
+        locks.locked(
+                "Aa",
+                () -> {
+                    same.start();
+                    CompletableFuture.runAsync(() -> locks.locked("BB", () -> order.add("other")))
+                            .orTimeout(30, TimeUnit.SECONDS)
+                            .join(); // the two names have one hash code
+                    while (same.isAlive() && same.getState() != Thread.State.WAITING) {
+                        Thread.onSpinWait();
+                    }
+                    return order.add("slow");
+                });
+        same.join();
+        assertEquals(List.of("other", "slow", "same"), order);
     }
 
     /** Only a refusal ends the blocked requests of a client that returns. */
