@@ -90,7 +90,9 @@ public final class Failover {
                 if (!examinedAt.containsKey(lease)) {
                     attempt(() ->
                             api.get(Kind.NODE.named("", lease.node()))
-                                    .ifPresent(node -> examine(node, lease, now)));
+                                    .ifPresentOrElse(
+                                            node -> examine(node, lease, now),
+                                            () -> problems.clear(lease.node())));
                 }
             }
             List<ObjectNode> marked = api.list(Kind.NODE, "", Api.withLabel(LostNode.KEY));
@@ -112,14 +114,14 @@ public final class Failover {
             return;
         }
         if (!fencing.isSilent(name, List.of())) {
-            problems.alive(name);
+            problems.clear(name);
             return;
         }
         Workloads workloads = reader.read(node);
         List<Workloads.Pod> pods = workloads.decided();
         Plan plan = plan(name, pods, workloads.unused());
         if (!fencing.isSilent(name, plan.volumes())) {
-            problems.alive(name);
+            problems.clear(name);
             return;
         }
         Optional<String> stop = reasonToStop(lease);

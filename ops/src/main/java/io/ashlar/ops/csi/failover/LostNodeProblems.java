@@ -40,8 +40,8 @@ final class LostNodeProblems {
                                         first.obstacle().or(() -> stop).orElseThrow())));
     }
 
-    /** Records that Ashlar has not lost a node. */
-    void alive(String node) {
+    /** Records that a node is alive, or has been deleted. */
+    void clear(String node) {
         refused.remove(node);
     }
 

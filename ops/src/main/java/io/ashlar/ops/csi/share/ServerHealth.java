@@ -2,8 +2,11 @@ package io.ashlar.ops.csi.share;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.Events;
 import io.ashlar.ops.csi.kubernetes.Kind;
@@ -11,6 +14,7 @@ import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.PersistentVolumes;
 import io.ashlar.ops.csi.kubernetes.Ref;
 import io.ashlar.ops.csi.nfs.Share;
+import io.ashlar.ops.csi.node.Heartbeats;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,12 +33,14 @@ final class ServerHealth {
 
     private record Outage(Instant since, Optional<String> warning) {}
 
+    private final MetadataRequests metadata;
     private final ShareStore store;
     private final Api api;
     private final InstantSource clock;
     private final Map<String, Outage> outages = new HashMap<>();
 
-    ServerHealth(ShareStore store, InstantSource clock) {
+    ServerHealth(MetadataRequests metadata, ShareStore store, InstantSource clock) {
+        this.metadata = metadata;
         this.store = store;
         this.api = store.api();
         this.clock = clock;
@@ -44,13 +50,14 @@ final class ServerHealth {
     void check(Share share) {
         String volume = share.volume();
         Optional<ObjectNode> pod = api.get(store.ref(Kind.POD, volume));
-        if (share.clients().isEmpty() || pod.filter(ServerHealth::isReady).isPresent()) {
+        if (share.clients().isEmpty() || pod.filter(this::isServing).isPresent()) {
             outages.remove(volume);
             return;
         }
         Outage before = outages.get(volume);
         Optional<String> warning = pod.flatMap(this::lastWarning);
-        outages.put(volume, new Outage(before == null ? clock.instant() : before.since(), warning));
+        outages.put(
+                volume, new Outage(before == null ? startOfOutage(pod) : before.since(), warning));
         warning.ifPresent(text -> warnClaim(volume, text));
     }
 
@@ -77,13 +84,39 @@ final class ServerHealth {
                                         .orElse("")));
     }
 
-    /** The containers of a pod on a dead node keep their status. */
-    private static boolean isReady(JsonNode pod) {
+    /**
+     * Without its kubelet, a pod is not ready, and its containers keep their status. It goes on
+     * serving unless its node is dead.
+     */
+    private boolean isServing(JsonNode pod) {
+        return readiness(pod).path("status").asText().equals("True")
+                || (pod.at("/status/containerStatuses/0/ready").asBoolean()
+                        && isAlive(pod.at("/spec/nodeName").asText()));
+    }
+
+    private boolean isAlive(String node) {
+        return metadata.ask(new Query.ShowNode(node, List.of()), Answer.NodeState.class)
+                        .silentMillis()
+                < Heartbeats.TIMEOUT.toMillis();
+    }
+
+    private static JsonNode readiness(JsonNode pod) {
         return pod.at("/status/conditions")
                 .valueStream()
-                .anyMatch(condition ->
-                        condition.path("type").asText().equals("Ready")
-                                && condition.path("status").asText().equals("True"));
+                .filter(condition -> condition.path("type").asText().equals("Ready"))
+                .findFirst()
+                .orElse(Metadata.JSON.missingNode());
+    }
+
+    /** An outage may have begun before this process started. */
+    private Instant startOfOutage(Optional<ObjectNode> pod) {
+        return pod.map(found ->
+                        readiness(found)
+                                .path("lastTransitionTime")
+                                .asText(found.at("/metadata/creationTimestamp").asText()))
+                .filter(time -> !time.isEmpty())
+                .map(Instant::parse)
+                .orElseGet(clock::instant);
     }
 
     private Optional<String> lastWarning(JsonNode pod) {

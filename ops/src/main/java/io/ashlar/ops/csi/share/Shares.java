@@ -62,7 +62,7 @@ public final class Shares implements Sharing {
         this.metadata = metadata;
         this.store = store;
         this.servers = new ServerObjects(store, podTemplate);
-        this.health = new ServerHealth(store, clock);
+        this.health = new ServerHealth(metadata, store, clock);
         this.reports = new ProblemReports(metadata);
         this.clock = clock;
     }

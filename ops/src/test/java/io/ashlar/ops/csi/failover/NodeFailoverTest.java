@@ -232,7 +232,14 @@ class NodeFailoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node returns", "plugin returns", "pod is evicted", "pod writes"})
+    @ValueSource(
+            strings = {
+                "node returns",
+                "plugin returns",
+                "node is deleted",
+                "pod is evicted",
+                "pod writes"
+            })
     void aPodThatStaysOnALostNodeIsAProblemOfTheCluster(String remedy) {
         volume("data", "data", "'volumeAttributes': {'failover': 'false'}");
         lose("n1");
@@ -241,6 +248,7 @@ class NodeFailoverTest {
         switch (remedy) {
             case "node returns" -> bringBack("n1");
             case "plugin returns" -> plugins.add("n1");
+            case "node is deleted" -> api.remove(NODE);
             case "pod is evicted" -> api.remove(Kind.POD.named("shop", "db"));
             default ->
                     cluster.report(

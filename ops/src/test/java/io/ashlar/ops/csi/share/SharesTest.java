@@ -385,8 +385,8 @@ class SharesTest {
         api.remove(store.ref(Kind.POD, "data"));
         api.put(
                 store.ref(Kind.POD, "data"),
-                "{'status': {'containerStatuses': [{'ready': true}], 'conditions': [{'type': 'Ready', 'status': '%s'}]}}"
-                        .formatted(status));
+                "{'spec': {'nodeName': 'n1'}, 'status': {'containerStatuses': [{'ready': true}], 'conditions': [{'type': 'Ready', 'status': '%s', 'lastTransitionTime': '%s'}]}}"
+                        .formatted(status, now));
     }
 
     @Test
@@ -397,9 +397,12 @@ class SharesTest {
         assertEquals(1, problemsAfter(1).size(), "its pod was not created");
         setReady("True");
         assertEquals(List.of(), problemsAfter(600));
-        setReady("False"); // its node is dead
-        assertEquals(List.of(), problemsAfter(15));
-        assertTrue(problemsAfter(60).getFirst().contains("volume 'data' is not ready"));
+        setReady("False");
+        assertEquals(List.of(), problemsAfter(600), "only its kubelet is down");
+        cluster.pass(Duration.ofSeconds(30)); // without a heartbeat of its node
+        shares = controller("new");
+        assertTrue(problemsAfter(0).getFirst().contains("volume 'data' is not ready"));
+        api.remove(store.ref(Kind.POD, "data"));
         shares.unpublish("data", Optional.of("n1"));
         assertEquals(List.of(), problemsAfter(15));
     }
