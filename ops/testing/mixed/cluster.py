@@ -93,11 +93,12 @@ class Cluster:
         self._processes[machine] = self.spawn(machine, *words)
         return self._processes[machine]
 
-    def spawn(self, name: str, *words: object, site: Site | None = None) -> Daemon:
+    def spawn(self, name: str, *words: object, site: Site | None = None,
+              env: dict[str, str] | None = None) -> Daemon:
         """A process that is not named after a machine runs next to the clients."""
         enter = self.network.enter(name) if name in MACHINES else []
         return Daemon([*enter, *(site or self.site).command(*words)],
-                      self._logs / f"{name}.log", self.scratch)
+                      self._logs / f"{name}.log", self.scratch, env)
 
     def spawn_agent(self, credentials: Credentials) -> Daemon:
         """Starts the agent of a host."""

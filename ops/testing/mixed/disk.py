@@ -9,7 +9,7 @@ from ..harness.processes import Failed, attempt, await_true, run
 TOOLS = {"unshare": "util-linux", "setpriv": "util-linux", "fsfreeze": "util-linux",
          "nsenter": "util-linux", "mount": "mount", "ip": "iproute2", "mkfs.ext4": "e2fsprogs",
          "mkfs.xfs": "xfsprogs", "xfs_io": "xfsprogs", "qemu-io": "qemu-utils",
-         "nbdcopy": "libnbd-bin"}
+         "nbdcopy": "libnbd-bin", "openssl": "openssl"}
 
 
 class Disk:
