@@ -74,7 +74,7 @@ def checksum(volume: str) -> str:
                f"ashlar volume export {volume} /tmp/image >&2; sha256sum /tmp/image; rm /tmp/image")
 
 
-def fail_over(release: Release, apps: Applications, old: Object) -> None:
+def fail_over(release: Release, apps: Applications, old: Object, problem: str = "") -> None:
     """Freezes the counter's node, and thaws it after the counter has run on another."""
     volume = release.api.get("persistentvolumeclaims/data", "default")["spec"]["volumeName"]
     with frozen(VICTIM):
@@ -87,6 +87,8 @@ def fail_over(release: Release, apps: Applications, old: Object) -> None:
         found, flushed = printed(apps.pod("counter-0"), "found")[0], printed(old, "flushed")[-1]
         check(found >= flushed, f"{flushed} numbers were flushed, and {found} were found")
         apps.await_warning_about(old, f"lost node {VICTIM}", f"fenced from {volume}")
+        if problem:
+            wait(f"the status says '{problem}'", lambda: problem in release.problems("node-lost"))
         release.api.delete("statefulsets/counter", "default")
         wait("the volume is detached", lambda: volume not in str(
             [each["spec"] for each in release.api.items("volumeattachments")]))
@@ -97,6 +99,7 @@ def fail_over(release: Release, apps: Applications, old: Object) -> None:
     print(f"  the thawed node has unmounted the volume after {time.monotonic() - began:.0f} s",
           flush=True)
     await_return(release, VICTIM)
+    check(not release.problems("node-lost"), f"the status still shows {VICTIM} as lost")
     check(checksum(volume) == before, "a write of the thawed node has reached the volume")
 
 
@@ -113,7 +116,7 @@ def failover(release: Release) -> None:
                    apps.start_set("plain", "plain", VICTIM, "sleep 1000d")]
         for pod in staying:
             apps.await_running(pod["metadata"]["name"])
-        fail_over(release, apps, counter)
+        fail_over(release, apps, counter, "default/mixed-0 stays there with 1 more")
         apps.await_warning_about(staying[0], "the pod stays", "'host'", "another driver")
         for pod in staying:
             check_stayed(apps, pod)

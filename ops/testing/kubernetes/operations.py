@@ -62,7 +62,7 @@ def drain(release: Release) -> None:
     node, added = NODES[2], f"added-{int(time.time())}"
     entry = f"server.nodes[{len(NODES)}]"
     with applications(release) as apps:
-        release.upgrade(f"{entry}.node={node},{entry}.name={added},{entry}.devices={{disk=64GiB}}")
+        release.upgrade(f"{entry}.node={node},{entry}.name={added},{entry}.devices={{disk=256GiB}}")
         staying, evicted = Writer(apps, NODES[0]), Writer(apps, node, "evicted")
         last_record = drain_under_writer(node, "evicted")
         staying.await_progress()

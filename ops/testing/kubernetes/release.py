@@ -10,7 +10,7 @@ from ..harness import TARGET
 from ..harness.processes import await_true, check
 from . import images, page, sidecars
 from .api import Api, Object, field, is_ready
-from .cluster import HOME, NODES, PAUSE_IMAGE, run
+from .cluster import HOME, NODES, PAUSE_IMAGE, attempt, run
 
 CHART = TARGET.parent / "kubernetes" / "chart"
 IMAGE_ARCHIVE = TARGET / "ashlar-image.tar"
@@ -22,7 +22,7 @@ WORKLOADS = ("statefulsets/ashlar-metadata", "statefulsets/ashlar-server",
 # The nodes have no NBD devices. The devices' capacity does not depend on the machine's free space.
 VALUES = {
     "mode": "cluster", "metadata": {"nodes": NODES}, "node": {"attach": "fuse"},
-    "server": {"nodes": [{"node": node, "devices": ["disk=64GiB"]} for node in NODES]},
+    "server": {"nodes": [{"node": node, "devices": ["disk=256GiB"]} for node in NODES]},
     "image": {"pullPolicy": "Never"},
     "tls": {"secretName": "tls"}, "masterKey": {"secretName": "master-key"}}
 
@@ -110,3 +110,10 @@ class Release:
     def ashlar(self, *words: str) -> str:
         return run("kubectl", "exec", f"--namespace={NAMESPACE}", "ashlar-server-0", "--",
                    "ashlar", *words)
+
+    def problems(self, kind: str) -> str:
+        """Returns the messages of the cluster's problems of one kind."""
+        status = attempt("kubectl", "exec", f"--namespace={NAMESPACE}", "ashlar-server-0", "--",
+                         "ashlar", "-o", "json", "status")
+        return "\n".join(problem["message"] for problem in json.loads(status.stdout)["problems"]
+                         if problem["kind"] == kind)

@@ -4,6 +4,7 @@ The machine's kernel may have no NFS client, so libnfs takes its place, in the n
 pods then never start, but the claims are published to their nodes.
 """
 
+import json
 import pathlib
 import random
 import secrets
@@ -184,6 +185,8 @@ def share_errors(release: Release) -> None:
         apps.claim("static", accessModes=MANY, volumeName="static")
         apps.start("static", "static", NODES[0])
         apps.await_warning("persistentvolumeclaims", "static", "NFS server", "refusing to format")
+        wait("the status shows the share", lambda: "'with-data'" in release.problems("share-down"))
+    wait("the status no longer shows the share", lambda: not release.problems("share-down"))
 
 
 @scenario
@@ -210,14 +213,14 @@ def full_share(release: Release) -> None:
 
 @scenario
 def share_failover(release: Release) -> None:
-    """The lost node has the NFS server and one of its clients."""
+    """The lost node has the NFS server of a thin volume of 2 TiB, and one of its clients."""
     with applications(release) as apps, service_addresses():
         victim = NODES[2]
         move_controller(release, NODES[1])
         release.upgrade("share.nodeSelector.nfs=allowed")
         run("kubectl", "label", "--overwrite", "node", victim, "nfs=allowed")
         apps.create_class(CLASS, {"failover": "true"})
-        apps.claim("data", storageClassName=CLASS, accessModes=MANY)
+        apps.claim("data", "2Ti", storageClassName=CLASS, accessModes=MANY)
         apps.start("staying", "data", NODES[0])
         moving = apps.start_set("moving", "data", victim, "sleep 1000d")
         share = Share(release, "data")
@@ -233,8 +236,21 @@ def share_failover(release: Release) -> None:
         await_return(release, victim)
         share.check_refused(victim, "file")
         wait(f"{victim} has no mount of a volume", lambda: not volume_mounts(victim))
+        check(not release.problems("share-down"), "the status shows a share that works")
+        check_thin(release, share.volume)
         run("kubectl", "label", "nodes", "--all", "nfs-")
     release.upgrade()
+
+
+def check_thin(release: Release, volume: str) -> None:
+    def used() -> list[int]:
+        rows = json.loads(release.ashlar("-o", "json", "df"))["volumes"]
+        return [row["usedBytes"] for row in rows if row["name"] == volume and row.get("usedBytes")]
+
+    wait("the share's space is known", used)
+    size, = used()
+    print(f"  its mirrors use {size >> 20} MiB", flush=True)
+    check(size < 1 << 30, f"the mirrors of a share with one small file use {size} bytes")
 
 
 @scenario

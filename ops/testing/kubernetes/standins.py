@@ -21,7 +21,8 @@ from .reconciling import FINALIZER, SNAPSHOT_API, Driver, name, reconcile, refer
 
 ACCESS_MODES = {"ReadWriteOnce": 1, "ReadWriteOncePod": 1, "ReadOnlyMany": 3, "ReadWriteMany": 5}
 FINER_ACCESS_MODES = ACCESS_MODES | {"ReadWriteOncePod": 6, "ReadWriteOnce": 7}
-UNITS = {"": 1, "k": 10**3, "M": 10**6, "G": 10**9, "Ki": 1 << 10, "Mi": 1 << 20, "Gi": 1 << 30}
+UNITS = {"": 1, "k": 10**3, "M": 10**6, "G": 10**9,
+         "Ki": 1 << 10, "Mi": 1 << 20, "Gi": 1 << 30, "Ti": 1 << 40}
 ACCESSIBILITY_CONSTRAINTS = 2
 PUBLISH_READONLY, SINGLE_NODE_MULTI_WRITER = 8, 13
 CONTROLLER_CAPABILITIES = "Controller/ControllerGetCapabilities"
