@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client's transport, which can reach the group through any peer that it has ever seen. It
- * works around two limits of Ratis' own client. That client fails a call when it reaches a peer
- * that has not joined the group yet. It also remembers only the peers of the latest configuration,
- * so once the group has shrunk to a single peer, it would never find the other peers again.
+ * works around limits of Ratis' own client. That client fails a call when it reaches a peer that
+ * has not joined the group yet, or when another call resets their connection. It also remembers
+ * only the peers of the latest configuration, so once the group has shrunk to a single peer, it
+ * would never find the other peers again.
  */
 public final class FailoverClientRpc implements RaftClientRpc {
 
@@ -74,12 +75,26 @@ public final class FailoverClientRpc implements RaftClientRpc {
             Runnable beforeSend,
             Supplier<List<HostPort>> listed,
             Optional<SeenLogMarks> seen) {
+        this(grpc(client, tls), properties, beforeSend, listed, seen);
+    }
+
+    FailoverClientRpc(
+            Function<RaftProperties, RaftClientRpc> transports,
+            RaftProperties properties,
+            Runnable beforeSend,
+            Supplier<List<HostPort>> listed,
+            Optional<SeenLogMarks> seen) {
         this.listed = listed;
         this.seen = seen;
         this.beforeSend = beforeSend;
-        GrpcFactory factory = new GrpcFactory(ClientSettings.parameters(tls));
-        this.transports = settings -> factory.newRaftClientRpc(client, settings);
+        this.transports = transports;
         this.delegate = transports.apply(properties);
+    }
+
+    private static Function<RaftProperties, RaftClientRpc> grpc(
+            ClientId client, Optional<TlsFiles> tls) {
+        GrpcFactory factory = new GrpcFactory(ClientSettings.parameters(tls));
+        return settings -> factory.newRaftClientRpc(client, settings);
     }
 
     /** Returns a read whose attempts get more time if they keep timing out at one peer. */
@@ -111,10 +126,19 @@ public final class FailoverClientRpc implements RaftClientRpc {
                 // Ratis' client learns of peers only from a redirect.
                 return redirect(request, null, peers);
             }
-            throw e instanceof GroupMismatchException
-                    ? new IOException(request.getServerId() + " is not in the group yet", e)
-                    : e;
+            throw retriable(request.getServerId(), e);
         }
+    }
+
+    /** Wraps the transient failures that Ratis' client would not retry. */
+    private IOException retriable(RaftPeerId peer, IOException failure) {
+        return switch (failure) {
+            case GroupMismatchException _ ->
+                    new IOException(peer + " is not in the group yet", failure);
+            case AlreadyClosedException _ when !closed ->
+                    new IOException("another call has reset the connection to " + peer, failure);
+            default -> failure;
+        };
     }
 
     private RaftClientReply send(RaftClientRequest request) throws IOException {
