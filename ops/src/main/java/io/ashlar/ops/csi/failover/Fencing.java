@@ -2,8 +2,6 @@ package io.ashlar.ops.csi.failover;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.action.volume.VolumePublication;
 import io.ashlar.ops.cluster.MetadataRequests;
@@ -59,9 +57,7 @@ record Fencing(MetadataRequests metadata, ShareStore shares) {
                                                 == each.publications().size())
                         .map(each -> Names.volumeOf(each.handle()))
                         .toList();
-        return metadata.ask(new Query.ShowNode(node, exclusive), Answer.NodeState.class)
-                        .silentMillis()
-                >= Heartbeats.TIMEOUT.toMillis();
+        return Heartbeats.isSilent(metadata, node, exclusive);
     }
 
     /** Returns when the node's requests are refused. */

@@ -58,6 +58,13 @@ public final class Heartbeats {
         this.releaseIfFenced = releaseIfFenced;
     }
 
+    /** Whether a node has neither sent a heartbeat nor written to one of these volumes lately. */
+    public static boolean isSilent(MetadataRequests metadata, String node, List<String> volumes) {
+        return metadata.ask(new Query.ShowNode(node, volumes), Answer.NodeState.class)
+                        .silentMillis()
+                >= TIMEOUT.toMillis();
+    }
+
     /** Sends heartbeats until the thread is interrupted. */
     public void repeat() {
         try {

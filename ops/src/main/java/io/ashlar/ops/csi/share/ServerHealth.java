@@ -2,8 +2,6 @@ package io.ashlar.ops.csi.share;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.cluster.MetadataRequests;
@@ -91,13 +89,8 @@ final class ServerHealth {
     private boolean isServing(JsonNode pod) {
         return readiness(pod).path("status").asText().equals("True")
                 || (pod.at("/status/containerStatuses/0/ready").asBoolean()
-                        && isAlive(pod.at("/spec/nodeName").asText()));
-    }
-
-    private boolean isAlive(String node) {
-        return metadata.ask(new Query.ShowNode(node, List.of()), Answer.NodeState.class)
-                        .silentMillis()
-                < Heartbeats.TIMEOUT.toMillis();
+                        && !Heartbeats.isSilent(
+                                metadata, pod.at("/spec/nodeName").asText(), List.of()));
     }
 
     private static JsonNode readiness(JsonNode pod) {
