@@ -16,6 +16,7 @@ CHART = TARGET.parent / "kubernetes" / "chart"
 IMAGE_ARCHIVE = TARGET / "ashlar-image.tar"
 BUSYBOX_IMAGE = "localhost/busybox:1"
 NAMESPACE = "ashlar"
+ASHLAR = ("kubectl", "exec", f"--namespace={NAMESPACE}", "ashlar-server-0", "--", "ashlar")
 WORKLOADS = ("statefulsets/ashlar-metadata", "statefulsets/ashlar-server",
              "deployments/ashlar-controller", "daemonsets/ashlar-node",
              "deployments/ashlar-failover")
@@ -108,12 +109,10 @@ class Release:
                       f" {container['lastState']}")
 
     def ashlar(self, *words: str) -> str:
-        return run("kubectl", "exec", f"--namespace={NAMESPACE}", "ashlar-server-0", "--",
-                   "ashlar", *words)
+        return run(*ASHLAR, *words)
 
     def problems(self, kind: str) -> str:
         """Returns the messages of the cluster's problems of one kind."""
-        status = attempt("kubectl", "exec", f"--namespace={NAMESPACE}", "ashlar-server-0", "--",
-                         "ashlar", "-o", "json", "status")
+        status = attempt(*ASHLAR, "-o", "json", "status")
         return "\n".join(problem["message"] for problem in json.loads(status.stdout)["problems"]
                          if problem["kind"] == kind)
