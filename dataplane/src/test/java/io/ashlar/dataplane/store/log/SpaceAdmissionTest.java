@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
@@ -264,6 +265,21 @@ final class SpaceAdmissionTest {
         discardAll(M2);
         reserve(8 * MIB, 0);
 
+        assertNear(others, room(M1));
+    }
+
+    /** Event loops read the free space at any time, also in the middle of a batch. */
+    @Test
+    void aDiscardInProgressTakesNoSpaceFromOthers() {
+        writeUpTo(M2, 12 * MIB);
+        reserve(12 * MIB, 0);
+        long others = room(M1);
+        long seq = seqs.getOrDefault(M2, 0L);
+        Change discard = new Change.Zero(range(0, 12 * Blocks.PER_PAGE), true);
+
+        device.ask(M2, Samples.write(1, seq + 1, discard, seq));
+        assertNear(others, room(M1));
+        device.flush();
         assertNear(others, room(M1));
     }
 

@@ -51,9 +51,18 @@ final class ReservedSpace {
         }
     }
 
+    /**
+     * The free and the reserved space at one instant. Other threads must read them together: a
+     * discard raises both, and the new reservation with the old free space would leave nothing.
+     *
+     * @param availableBytes the device's free space without the margin
+     * @param withMarginBytes its free space with the margin
+     */
+    record Totals(long availableBytes, long withMarginBytes, long keptBytes) {}
+
     private final long margin;
     private final Map<MirrorId, Held> held = new ConcurrentHashMap<>();
-    private volatile long keptBytes;
+    private long keptBytes;
 
     /** What other mirrors have written since they were last told of any free space. */
     private long overdrawnBytes;
@@ -88,17 +97,14 @@ final class ReservedSpace {
     /**
      * Returns the free space for one mirror. A mirror with a reservation may also use half of the
      * margin, which makes up for the writes of others that were in flight. Thread-safe.
-     *
-     * @param availableBytes the device's free space without the margin
-     * @param admittedBytes its free space with the margin
      */
-    long room(MirrorId mirror, long availableBytes, long admittedBytes) {
+    long room(MirrorId mirror, Totals totals) {
         Held own = held.get(mirror);
         if (own == null) {
-            return unreserved(availableBytes);
+            return Math.max(0, totals.availableBytes - totals.keptBytes);
         }
-        long free = Math.max(0, admittedBytes - margin / 2);
-        long others = keptBytes - own.kept();
+        long free = Math.max(0, totals.withMarginBytes - margin / 2);
+        long others = totals.keptBytes - own.kept();
         // Reservations may add up to more than is free. They must not block each other then.
         return Math.clamp(Math.max(free - others, own.kept()), 0, free);
     }
@@ -127,8 +133,7 @@ final class ReservedSpace {
         if (before != null) {
             Held after = before.grown(bytes);
             held.put(mirror, after);
-            long total = keptBytes + after.kept() - before.kept();
-            keptBytes = total;
+            keptBytes += after.kept() - before.kept();
         }
     }
 }

@@ -19,8 +19,7 @@ public final class SpaceAdmission {
     private final SpacePolicy policy;
     private final ReservedSpace reserved;
     private final CopyAdmission copies;
-    private volatile long availableBytes;
-    private volatile long withMarginBytes;
+    private volatile ReservedSpace.Totals published = new ReservedSpace.Totals(0, 0, 0);
     private volatile boolean fileSystemFull;
 
     public SpaceAdmission(Device device, SpacePolicy policy) {
@@ -33,13 +32,13 @@ public final class SpaceAdmission {
     public void publish() {
         fileSystemFull = policy.isFileSystemFull();
         long withMargin = policy.withMarginBytes();
-        withMarginBytes = withMargin;
-        availableBytes = Math.max(0, withMargin - policy.marginBytes());
+        long available = Math.max(0, withMargin - policy.marginBytes());
+        published = new ReservedSpace.Totals(available, withMargin, reserved.keptBytes());
     }
 
     /** Returns the device's free space, including what is reserved. Thread-safe. */
     public long availableBytes() {
-        return availableBytes;
+        return published.availableBytes();
     }
 
     /** Returns whether a full file system limits the free space. Thread-safe. */
@@ -49,7 +48,7 @@ public final class SpaceAdmission {
 
     /** Returns the free space that one mirror may use. Thread-safe. */
     public long roomBytes(MirrorId mirror) {
-        return reserved.room(mirror, availableBytes, withMarginBytes);
+        return reserved.room(mirror, published);
     }
 
     /** Returns the mirrors whose resync waits for space. Thread-safe. */
@@ -70,6 +69,7 @@ public final class SpaceAdmission {
     /** Replaces the reservations of rewrites. */
     public void reserve(List<MirrorReservation> reservations) {
         reserved.replace(reservations);
+        publish();
     }
 
     /** Returns whether a mirror may append a record that adds these live bytes. */
