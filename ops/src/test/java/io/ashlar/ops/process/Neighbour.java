@@ -76,7 +76,8 @@ final class Neighbour implements AutoCloseable {
                 writes::get,
                 now -> now > before || writing.isDone());
         if (writing.isDone()) {
-            throw new AssertionError("a write of the neighbour failed", writing.exceptionNow());
+            Throwable cause = writing.exceptionNow();
+            throw new AssertionError("a write of the neighbour failed: " + cause, cause);
         }
         assertTrue(snapshots().contains(snapshot), "the neighbour has lost its snapshot");
     }
