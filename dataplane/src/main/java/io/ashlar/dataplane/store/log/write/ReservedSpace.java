@@ -2,11 +2,11 @@ package io.ashlar.dataplane.store.log.write;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.model.MirrorReservation;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Keeps the space that rewrites have reserved on a device from its other mirrors. They are told
@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>A reservation shrinks as its mirror grows, and grows as its blocks are freed or compressed,
  * without waiting for the metadata group. It is not stored; a server asks for it again after a
- * restart. Runs on the device thread, except for {@link #room}.
+ * restart. Runs on the device thread.
  */
 final class ReservedSpace {
 
@@ -51,17 +51,8 @@ final class ReservedSpace {
         }
     }
 
-    /**
-     * The free and the reserved space at one instant. Other threads must read them together: a
-     * discard raises both, and the new reservation with the old free space would leave nothing.
-     *
-     * @param availableBytes the device's free space without the margin
-     * @param withMarginBytes its free space with the margin
-     */
-    record Totals(long availableBytes, long withMarginBytes, long keptBytes) {}
-
     private final long margin;
-    private final Map<MirrorId, Held> held = new ConcurrentHashMap<>();
+    private final Map<MirrorId, Held> held = new HashMap<>();
     private long keptBytes;
 
     /** What other mirrors have written since they were last told of any free space. */
@@ -94,19 +85,11 @@ final class ReservedSpace {
         return Math.max(0, availableBytes - keptBytes);
     }
 
-    /**
-     * Returns the free space for one mirror. A mirror with a reservation may also use half of the
-     * margin, which makes up for the writes of others that were in flight. Thread-safe.
-     */
-    long room(MirrorId mirror, Totals totals) {
-        Held own = held.get(mirror);
-        if (own == null) {
-            return Math.max(0, totals.availableBytes - totals.keptBytes);
-        }
-        long free = Math.max(0, totals.withMarginBytes - margin / 2);
-        long others = totals.keptBytes - own.kept();
-        // Reservations may add up to more than is free. They must not block each other then.
-        return Math.clamp(Math.max(free - others, own.kept()), 0, free);
+    /** Returns the current reservations together with the device's free space. */
+    PublishedSpace published(long withMarginBytes) {
+        Map<MirrorId, Long> kept = new HashMap<>();
+        held.forEach((mirror, own) -> kept.put(mirror, own.kept()));
+        return new PublishedSpace(withMarginBytes, margin, keptBytes, kept);
     }
 
     /** Returns whether the reservations allow a client's write of this size. */

@@ -19,21 +19,20 @@ public final class SpaceAdmission {
     private final SpacePolicy policy;
     private final ReservedSpace reserved;
     private final CopyAdmission copies;
-    private volatile ReservedSpace.Totals published = new ReservedSpace.Totals(0, 0, 0);
+    private volatile PublishedSpace published;
     private volatile boolean fileSystemFull;
 
     public SpaceAdmission(Device device, SpacePolicy policy) {
         this.policy = policy;
         this.reserved = new ReservedSpace(policy.marginBytes());
         this.copies = new CopyAdmission(device);
+        this.published = reserved.published(0);
     }
 
     /** Makes the current free space visible to other threads. */
     public void publish() {
         fileSystemFull = policy.isFileSystemFull();
-        long withMargin = policy.withMarginBytes();
-        long available = Math.max(0, withMargin - policy.marginBytes());
-        published = new ReservedSpace.Totals(available, withMargin, reserved.keptBytes());
+        published = reserved.published(policy.withMarginBytes());
     }
 
     /** Returns the device's free space, including what is reserved. Thread-safe. */
@@ -48,7 +47,7 @@ public final class SpaceAdmission {
 
     /** Returns the free space that one mirror may use. Thread-safe. */
     public long roomBytes(MirrorId mirror) {
-        return reserved.room(mirror, published);
+        return published.roomBytes(mirror);
     }
 
     /** Returns the mirrors whose resync waits for space. Thread-safe. */
