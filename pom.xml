@@ -69,7 +69,6 @@
     <surefire.version>3.6.1</surefire.version>
     <archunit.version>1.5.0</archunit.version>
     <axe-core.version>4.10.1</axe-core.version>
-    <japicmp.version>0.27.0</japicmp.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
