@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.BlockRuns;
@@ -13,7 +12,6 @@ public interface BlockSource {
     void read(long first, int count, Reply<Payload> reply);
 
     /** Like {@link #read}, for the copy of the source, which yields to clients. */
-    @Internal
     default void readInBackground(long first, int count, Reply<Payload> reply) {
         read(first, count, reply);
     }
@@ -25,7 +23,6 @@ public interface BlockSource {
      * Returns the block status of at least the first of {@code count} blocks. A source that can
      * skip holes overrides this.
      */
-    @Internal
     default void runs(long first, int count, Reply<BlockRuns> reply) {
         survey(
                 first,

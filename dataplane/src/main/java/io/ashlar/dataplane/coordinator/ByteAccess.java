@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
@@ -213,7 +212,6 @@ public final class ByteAccess {
      * longer inherited. The client does not wait for that. Blocks that do not fit are left to the
      * copy of the origin.
      */
-    @Internal
     public void storeFetched(long first, Payload blocks) {
         BitSet data = new BitSet();
         data.set(0, blocks.blocks());

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.api.Command;
@@ -44,19 +43,16 @@ public interface CoordinatorPort {
      * Whether {@link #idle} is supported. If so, coordinators must keep its records valid
      * (protocol.md, "Idle extents").
      */
-    @Internal
     default boolean recordsIdleExtents() {
         return false;
     }
 
     /** Whether a linked server's version has {@code ListZeros} and {@code CopyZeros}. */
-    @Internal
     default boolean copiesZeros(ServerId server) {
         return false;
     }
 
     /** Records in the background that an extent is flushed, and has no later change. */
-    @Internal
     default void idle(ExtentFlush flush) {}
 
     /** Reports a snapshot to the metadata group, retrying until it answers. */

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.PageImage;
 
@@ -44,7 +43,6 @@ public final class CopyBudget {
     }
 
     /** Creates a full bucket for a volume that shares these permits with the server's others. */
-    @Internal
     public CopyBudget(long bytesPerSecond, long now, ListPermits permits) {
         this.permits = permits;
         this.bytesPerSecond = bytesPerSecond;

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.BlockRuns;
@@ -17,7 +16,6 @@ import java.util.function.LongSupplier;
  * that were written after those snapshots. Ranges without data are skipped, because a trim takes
  * space in the block map. Runs on the volume's loop.
  */
-@Internal
 public final class DeletedVolumeTrim {
 
     private static final long RETRY_DELAY = Duration.ofSeconds(1).toNanos();

@@ -1,28 +1,22 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /** Asks the metadata leader for the space of one flatten. Used on the volume's loop. */
-@Internal
 public interface FlattenPermit {
 
     /** The state of a request. */
-    @Internal
     sealed interface Verdict {
 
         /** The flatten may copy while its devices keep this much free space. */
-        @Internal
         record Granted(long headroomBytes) implements Verdict {}
 
         /** The space is not granted, or not yet. */
-        @Internal
         record Waiting() implements Verdict {}
 
         /** No leader grants space, so the flatten must judge the free space by itself. */
-        @Internal
         record Unmanaged() implements Verdict {}
     }
 

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
@@ -52,7 +51,6 @@ public record LayeredBlocks(BlockSource own, BlockSource origin) implements Bloc
         RunSource.kinds(this::runs, first, count, reply);
     }
 
-    @Internal
     @Override
     public void runs(long first, int count, Reply<BlockRuns> reply) {
         own.runs(first, count, Reply.then(kinds -> overlay(first, kinds, reply), reply));

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.ResyncSize;
@@ -23,7 +22,6 @@ import java.util.TreeSet;
  * progress stops counting against the limit, except for work between the same two devices. So a
  * hung disk holds up only its own work.
  */
-@Internal
 public final class ListPermits {
 
     /**

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Avoided;
@@ -134,14 +133,12 @@ public final class Liveness {
      *
      * @param alive the servers that have a session; none if the leader does not say what to avoid
      */
-    @Internal
     public void judged(Avoided avoided, Set<ServerId> alive) {
         this.avoided = avoided;
         this.alive = alive;
     }
 
     /** Whether the metadata leader has found a server to be impaired. */
-    @Internal
     public boolean impaired(ServerId server) {
         return !avoided.servers().isEmpty() && avoided.servers().contains(server);
     }

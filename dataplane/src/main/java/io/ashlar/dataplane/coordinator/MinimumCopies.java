@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.dataplane.volume.Done;
@@ -16,7 +15,6 @@ import java.util.Set;
  * never waits in the coordinator, so it holds no lock, memory or link capacity that a read, a
  * resync or another volume needs.
  */
-@Internal
 public final class MinimumCopies {
 
     private final int minimum;

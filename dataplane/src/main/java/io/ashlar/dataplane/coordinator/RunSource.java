@@ -1,11 +1,9 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.volume.Reply;
 
 /** Answers block status queries. */
-@Internal
 public interface RunSource {
 
     /** Returns the status of at least the first of {@code count} blocks. */

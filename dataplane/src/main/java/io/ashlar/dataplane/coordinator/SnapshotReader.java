@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
@@ -68,7 +67,6 @@ public final class SnapshotReader implements BlockSource {
         }
 
         /** Whether reads should avoid a server. */
-        @Internal
         default boolean impaired(ServerId server) {
             return false;
         }
@@ -188,7 +186,6 @@ public final class SnapshotReader implements BlockSource {
         RunSource.kinds(this::runs, first, count, reply);
     }
 
-    @Internal
     @Override
     public void runs(long first, int count, Reply<BlockRuns> reply) {
         firstPiece(first, count, piece -> kinds(piece, OptionalLong.empty(), reply), reply);

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.config.ByteSize;
@@ -191,7 +190,6 @@ public final class VolumeCoordinator {
     }
 
     /** Whether the mirror belongs to one of the extents, as far as this coordinator knows. */
-    @Internal
     public boolean knows(MirrorId mirror) {
         return byMirror.containsKey(mirror);
     }
@@ -318,7 +316,6 @@ public final class VolumeCoordinator {
     }
 
     /** Keeps all mirrors in sync, even slow ones, until {@link #standsAlone}. */
-    @Internal
     public void flattenBegins() {
         extents.forEach(ExtentCoordinator::flattenBegins);
     }
@@ -492,19 +489,16 @@ public final class VolumeCoordinator {
     }
 
     /** Whether the takeover needs nothing more from the mirrors. */
-    @Internal
     public boolean awaitsOnlyMetadata() {
         return extents.stream().allMatch(ExtentCoordinator::hasProposedActivation);
     }
 
     /** Whether an extent keeps its mirrors on other servers, because this one may be at fault. */
-    @Internal
     public boolean suspectsOwnLink() {
         return extents.stream().anyMatch(ExtentCoordinator::suspectsOwnLink);
     }
 
     /** Lets the extents remove all mirrors on other servers, if they do not answer. */
-    @Internal
     public void trustOwnLink() {
         extents.forEach(ExtentCoordinator::trustOwnLink);
     }
@@ -569,7 +563,6 @@ public final class VolumeCoordinator {
     /**
      * Reports the flushed extents as idle, so that a power failure causes no error for them (P5).
      */
-    @Internal
     public void reportIdleExtents() {
         if (serving && !resigned) {
             extents.forEach(ExtentCoordinator::reportIfIdle);
@@ -639,7 +632,6 @@ public final class VolumeCoordinator {
     }
 
     /** Whether a resync is unfinished, even if it waits for its turn and takes no bandwidth. */
-    @Internal
     public boolean awaitsResync() {
         return extents.stream().anyMatch(ExtentCoordinator::awaitsResync);
     }
@@ -655,7 +647,6 @@ public final class VolumeCoordinator {
     }
 
     /** Whether a resync, a repair or a retirement may have blocks to copy or to read. */
-    @Internal
     public boolean needsCopyBandwidth() {
         for (ExtentCoordinator extent : extents) {
             if (!extent.quiescent() && extent.needsCopyBandwidth()) {
@@ -714,7 +705,6 @@ public final class VolumeCoordinator {
      * Returns the sum of the last sequence numbers that the extents have assigned in or before this
      * epoch.
      */
-    @Internal
     public long lastSeqs() {
         return extents.stream().mapToLong(ExtentCoordinator::lastSeq).sum();
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import java.util.ArrayList;
@@ -11,7 +10,6 @@ import java.util.List;
  * Finds the blocks of a write that are stored as zero records instead of data. The scan of a block
  * stops at its first non-zero byte, so it costs ordinary data a few nanoseconds per block.
  */
-@Internal
 public final class ZeroBlocks {
 
     /**

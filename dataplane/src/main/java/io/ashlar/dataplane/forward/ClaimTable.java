@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.forward;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.HostIdentity;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * host has a valid claim, and claim numbers are not reused (protocol.md, "Multipath hosts"). A host
  * is forgotten with its last path. Runs on the volume's loop.
  */
-@Internal
 public final class ClaimTable {
 
     /** The most paths of one volume, over all hosts. */

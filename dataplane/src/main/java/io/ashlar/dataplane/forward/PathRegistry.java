@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.forward;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.message.PathStatus;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.HostIdentity;
@@ -10,7 +9,6 @@ import io.ashlar.dataplane.volume.HostLosses;
  * One route's access to the lease holder's {@link ClaimTable}. Calls take effect in order. Runs on
  * the volume's loop.
  */
-@Internal
 public interface PathRegistry {
 
     /** Receives the lease holder's messages for one path, possibly during a call of the path. */

@@ -6,9 +6,7 @@
  * protocol they speak. Each connection draws on it through a {@link
  * io.ashlar.dataplane.front.ConnectionFlow}. This package knows no protocol.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.front;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

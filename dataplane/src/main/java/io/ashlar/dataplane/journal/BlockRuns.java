@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.journal;
 
-import io.ashlar.common.api.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.List;
  *
  * @param runs at least one run
  */
-@Internal
 public record BlockRuns(List<Run> runs) {
 
     /**

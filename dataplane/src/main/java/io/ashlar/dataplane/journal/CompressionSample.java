@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.journal;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -13,7 +12,6 @@ import java.util.TreeSet;
  * copies that erase nothing, and for which reading all data twice costs too much. With a full
  * sample, the standard error is below 1.5 % of the plain size. Not thread-safe.
  */
-@Internal
 public final class CompressionSample {
 
     /**

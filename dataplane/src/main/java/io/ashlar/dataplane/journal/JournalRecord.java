@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.journal;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
 import java.util.List;
@@ -74,7 +73,6 @@ public sealed interface JournalRecord {
     record CopyPage(PageImage image) implements JournalRecord {}
 
     /** Like {@code CopyPage}, for all blocks of a zero run. */
-    @Internal
     record CopyZeros(ZeroRun run) implements JournalRecord {}
 
     /**

@@ -1,13 +1,11 @@
 package io.ashlar.dataplane.journal;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 
 /**
  * The size classes by which coordinators and devices limit the resyncs that run at the same time.
  */
-@Internal
 public enum ResyncSize {
     /** The list takes no more memory than the extent's other state, and is not limited. */
     NEGLIGIBLE,

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.journal;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,7 +12,6 @@ import java.util.OptionalLong;
  *     the current content
  * @param after for a snapshot, a seq; blocks that have not changed after it are also {@code ABSENT}
  */
-@Internal
 public record RunQuery(BlockRange range, Optional<Cut> cut, OptionalLong after) {
 
     /** Checks that changes are listed only for a snapshot. */

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.journal;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 
@@ -11,7 +10,6 @@ import io.ashlar.common.block.Blocks;
  * @param seq the seq of the change that zeroed them
  * @param trim whether they are holes, as opposed to allocated zeros
  */
-@Internal
 public record ZeroRun(int firstPage, int pages, long seq, boolean trim) {
 
     /** Bounds the work of a mirror that still has data in these pages. */

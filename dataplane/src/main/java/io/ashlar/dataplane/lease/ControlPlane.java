@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
@@ -41,13 +40,11 @@ public interface ControlPlane {
      * Whether {@link #idle} is supported. If so, coordinators must keep its records valid
      * (protocol.md, "Idle extents").
      */
-    @Internal
     default boolean recordsIdleExtents() {
         return false;
     }
 
     /** Records in the background that an extent is flushed, and has no later change. */
-    @Internal
     default void idle(ExtentFlush flush) {}
 
     /**
@@ -67,7 +64,6 @@ public interface ControlPlane {
      * Reads the points that a snapshot lacks. Only an implementation whose views are abridged needs
      * to override this.
      */
-    @Internal
     default void complete(SnapshotRow abridged, Reply<SnapshotRow> reply) {
         reply.done(abridged);
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.coordinator.ListPermits;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,7 +46,6 @@ public final class CopyShare {
     }
 
     /** Creates a share whose resyncs use these permits. */
-    @Internal
     public CopyShare(long perVolume, ListPermits permits) {
         this.perVolume = perVolume;
         this.permits = permits;
@@ -59,7 +57,6 @@ public final class CopyShare {
     }
 
     /** Returns the permits for the memory of this server's resyncs. */
-    @Internal
     public ListPermits permits() {
         return permits;
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.FlattenPermit;
 import io.ashlar.dataplane.coordinator.FlattenPermit.Verdict;
@@ -18,7 +17,6 @@ import java.util.function.ToIntFunction;
  * Holds the requests for space of the flattens that this server coordinates, and the metadata
  * leader's answers. Heartbeats carry the requests to the leader. Thread-safe.
  */
-@Internal
 public final class FlattenRequests {
 
     private final Map<VolumeId, Permit> asking = new HashMap<>();

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.forward.Forwarder;
@@ -34,7 +33,6 @@ public interface LeasePort extends Forwarder.Wire {
     boolean keepsSnapshots(ServerId server);
 
     /** Whether a linked server's version has {@code ListZeros} and {@code CopyZeros}. */
-    @Internal
     default boolean copiesZeros(ServerId server) {
         return false;
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.forward.FailoverVolume;
@@ -74,7 +73,6 @@ public final class Leases {
     }
 
     /** Returns the volumes that have a host. */
-    @Internal
     public List<VolumeId> known() {
         return List.copyOf(hosts.keySet());
     }
@@ -83,13 +81,11 @@ public final class Leases {
      * Stops coordinating a volume that no longer exists, and frees its host. The host of an
      * existing volume must stay, because it knows which epochs were used (H13).
      */
-    @Internal
     public void remove(VolumeId volume) {
         Optional.ofNullable(hosts.remove(volume)).ifPresent(VolumeHost::remove);
     }
 
     /** Rejects the other servers that have waited for a takeover since the previous call. */
-    @Internal
     public void expireWaiters() {
         List.copyOf(hosts.values()).forEach(VolumeHost::expireWaiters);
     }
@@ -140,7 +136,6 @@ public final class Leases {
     /**
      * Whether this server, as the coordinator, knows that no newer snapshot has this one's name.
      */
-    @Internal
     public boolean keepsName(SnapshotRow snapshot) {
         return Optional.ofNullable(hosts.get(snapshot.volume()))
                 .flatMap(VolumeHost::epoch)
@@ -151,7 +146,6 @@ public final class Leases {
     /**
      * See {@link ServedEpoch#sourceUser}. It is empty unless this server coordinates the volume.
      */
-    @Internal
     public Optional<SourceUser> sourceUser(VolumeId volume) {
         return Optional.ofNullable(hosts.get(volume))
                 .flatMap(VolumeHost::epoch)

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Impairments;
@@ -14,7 +13,6 @@ import java.util.Set;
  * @param target the server of the clients
  * @param mirrorServers the servers that the volume's coordinator must reach
  */
-@Internal
 public record MisplacedLease(
         VolumeRow volume, long epoch, ServerId target, Set<ServerId> mirrorServers) {
 

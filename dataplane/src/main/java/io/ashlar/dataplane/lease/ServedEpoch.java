@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
@@ -476,7 +475,6 @@ public final class ServedEpoch {
     }
 
     /** Returns the receiver of a runner's connection, if the volume has an external source. */
-    @Internal
     public Optional<SourceUser> sourceUser() {
         return external.map(origin ->
                 new SourceUser() {

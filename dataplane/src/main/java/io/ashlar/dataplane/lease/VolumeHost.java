@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.lease;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -219,7 +218,6 @@ public final class VolumeHost {
      * A request that arrives after its retry was answered causes such a grant (H40). The epoch then
      * ends like any other, which releases the lease.
      */
-    @Internal
     public void leaseFound(long granted) {
         if (granted > usedEpoch && !acquiring) {
             care();

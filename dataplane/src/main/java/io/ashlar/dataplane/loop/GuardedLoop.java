@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.loop;
 
-import io.ashlar.common.api.Internal;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -92,7 +91,6 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
      * Like {@link #lend}, but waits for a call that is already scheduled. It runs {@code declined}
      * instead if that call blocks, or the loop is shutting down.
      */
-    @Internal
     public void lendSoon(Runnable call, Runnable declined) {
         if (borrower != null) {
             nextBorrowers.add(() -> lendSoon(call, declined));

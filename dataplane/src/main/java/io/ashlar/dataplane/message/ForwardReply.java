@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.message;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
@@ -68,11 +67,9 @@ public sealed interface ForwardReply {
     record Rest(long nanos) implements ForwardReply {}
 
     /** The status of a path: the reply to {@code AddPath}, and sent again after every change. */
-    @Internal
     record PathChanged(long path, PathStatus status) implements ForwardReply {}
 
     /** The reply to {@code AddPath} if the volume has too many paths. */
-    @Internal
     record PathRefused(long path) implements ForwardReply {}
 
     /** The session has ended. Unanswered requests get no reply, and their outcome is unknown. */

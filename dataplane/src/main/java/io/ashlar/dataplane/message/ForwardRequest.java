@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.message;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
 
@@ -62,27 +61,22 @@ public sealed interface ForwardRequest {
      * @param path a number that is unique within the session
      * @param claimIfFree whether the path gets the host's claim at once if no path has it
      */
-    @Internal
     record AddPath(long path, HostIdentity host, boolean claimIfFree, HostLosses losses)
             implements ForwardRequest {}
 
     /** Removes a path, and releases its claim. */
-    @Internal
     record RemovePath(long path) implements ForwardRequest {}
 
     /** Requests the host's claim for a path. A {@code PathChanged} grants it. */
-    @Internal
     record Claim(long path) implements ForwardRequest {}
 
     /** Reports that the host of a path has received the report of a loss. */
-    @Internal
     record LossTold(long path, long loss) implements ForwardRequest {}
 
     /**
      * A {@code Write}, {@code Zero}, {@code Trim} or {@code Flush} of a multipath host. It fails
      * with {@code FENCED} unless the claim is valid.
      */
-    @Internal
     record Claimed(long claim, ForwardRequest request) implements ForwardRequest {
 
         /** Checks that the number is positive, and that the request is one of the four. */

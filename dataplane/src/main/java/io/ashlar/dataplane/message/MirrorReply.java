@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.message;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
@@ -64,7 +63,6 @@ public sealed interface MirrorReply {
     record Kinds(long id, byte[] kinds) implements MirrorReply {}
 
     /** The reply to {@code ListRuns}. */
-    @Internal
     record Runs(long id, BlockRuns runs) implements MirrorReply {}
 
     /** The reply to {@code ListChanged}. */
@@ -87,7 +85,6 @@ public sealed interface MirrorReply {
     record Absent(long id, ErrorCode code, String message) implements MirrorReply {}
 
     /** The reply to {@code ListZeros}. */
-    @Internal
     record Zeros(long id, List<ZeroRun> runs) implements MirrorReply {}
 
     /** The reply to {@code ReadTail}. */

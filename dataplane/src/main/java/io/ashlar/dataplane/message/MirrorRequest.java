@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.message;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
@@ -173,7 +172,6 @@ public sealed interface MirrorRequest {
      * gets {@code Survey}, {@code SurveyAsOf} or {@code ListSince} instead, and answers with {@code
      * Kinds}.
      */
-    @Internal
     record ListRuns(long id, RunQuery query) implements MirrorRequest {
 
         @Override
@@ -192,11 +190,9 @@ public sealed interface MirrorRequest {
     record JoinReady(long id, long through) implements MirrorRequest {}
 
     /** Lists pages that can be copied without being read. The list may be incomplete. */
-    @Internal
     record ListZeros(long id) implements MirrorRequest {}
 
     /** Stores a run that an in-sync mirror has listed. */
-    @Internal
     record CopyZeros(long id, ZeroRun run) implements MirrorRequest {}
 
     /** Replaces a corrupt block with a good copy, unless the block has changed since. */

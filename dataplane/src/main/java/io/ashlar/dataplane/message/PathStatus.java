@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.message;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.volume.HostLosses;
 
 /**
@@ -10,5 +9,4 @@ import io.ashlar.dataplane.volume.HostLosses;
  * @param optimized whether the host should use this path
  * @param losses the combined knowledge of all paths of the host
  */
-@Internal
 public record PathStatus(long claim, boolean optimized, HostLosses losses) {}

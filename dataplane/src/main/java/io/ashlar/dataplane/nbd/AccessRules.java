@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nbd;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.nbd.protocol.Access;
@@ -35,7 +34,6 @@ public interface AccessRules {
     /**
      * Returns the access to all volumes of a client with a certificate of the cluster's authority.
      */
-    @Internal
     default Access memberAccess(Client member) {
         return Access.READ_WRITE;
     }
@@ -46,7 +44,6 @@ public interface AccessRules {
      * @param chain the client's certificate, followed by any intermediate ones
      * @param clusterProcess whether the client says that it is a process of the cluster
      */
-    @Internal
     default AccessRules forCertificate(List<X509Certificate> chain, boolean clusterProcess) {
         return this;
     }

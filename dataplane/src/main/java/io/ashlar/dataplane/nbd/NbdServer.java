@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nbd;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -117,11 +116,9 @@ public final class NbdServer implements AutoCloseable {
     }
 
     /** A connection to a volume. */
-    @Internal
     public record Attachment(VolumeId volume, SocketAddress address) {}
 
     /** Returns the connections to volumes, without those to snapshots. Thread-safe. */
-    @Internal
     public List<Attachment> attachments() {
         return List.copyOf(service.attachments().values());
     }

@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.net;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * Receives the events of links, on each link's event loop. For each link, {@code up} is called
  * once, then {@code received} any number of times, and then {@code down} once. An event is never
@@ -24,11 +22,9 @@ public interface LinkHandler<S, R> {
     default void heard(PeerLink<S> link) {}
 
     /** Called on the connecting side just before a PING is sent. */
-    @Internal
     default void pinging(PeerLink<S> link) {}
 
     /** Called when the oldest unanswered PING has been answered. */
-    @Internal
     default void ponged(PeerLink<S> link) {}
 
     /** Called when the hello exchange is complete and messages may be sent. */

@@ -3,7 +3,6 @@ package io.ashlar.dataplane.net;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
@@ -66,7 +65,6 @@ public final class LinkMetrics {
     }
 
     /** Returns the bytes that all links have sent and received. */
-    @Internal
     public long transferredBytes() {
         return bytesIn.getCount() + bytesOut.getCount();
     }

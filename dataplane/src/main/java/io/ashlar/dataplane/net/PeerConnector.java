@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToPeer;
@@ -79,7 +78,6 @@ public final class PeerConnector implements AutoCloseable {
      * Makes both directions of its connections use packets that fit any MTU, if the transport can.
      * Call it before {@link #start()}.
      */
-    @Internal
     public void useSmallPackets() {
         smallPackets = true;
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.channel.EventLoop;
@@ -40,7 +39,6 @@ public interface PeerLink<S> {
     boolean keepsSnapshots();
 
     /** Returns whether the remote server lists and copies zero runs (wire.md, version 8). */
-    @Internal
     default boolean copiesZeros() {
         return false;
     }
@@ -51,7 +49,6 @@ public interface PeerLink<S> {
     }
 
     /** Returns how many TCP segments this side has retransmitted; 0 if that is unknown. */
-    @Internal
     default long retransmissions() {
         return 0;
     }

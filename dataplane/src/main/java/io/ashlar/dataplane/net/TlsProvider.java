@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.BuiltInAuthority;
 import io.ashlar.common.config.TlsFiles;
 import io.netty.handler.ssl.OpenSsl;
@@ -13,7 +12,6 @@ import javax.net.ssl.X509KeyManager;
  * Chooses the TLS implementation. BoringSSL is faster than the JDK, especially without the
  * optimizing compiler, but it supports neither Ed25519 nor P-521 keys.
  */
-@Internal
 public final class TlsProvider {
     private static final int MAX_CURVE_BITS = 384;
 

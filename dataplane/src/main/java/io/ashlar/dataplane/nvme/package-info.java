@@ -5,9 +5,7 @@
  * {@code internals/nvme.md} describes the choices that this target makes, and the fence that keeps
  * a write on an abandoned path from overwriting newer data.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.nvme;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

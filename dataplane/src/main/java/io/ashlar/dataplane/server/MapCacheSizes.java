@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -12,7 +11,6 @@ import org.slf4j.LoggerFactory;
  * @param pageBytes each device's share of the cache of whole map pages
  * @param locationBytes the memory in which all devices together keep the locations of further pages
  */
-@Internal
 public record MapCacheSizes(long pageBytes, long locationBytes) {
 
     private static final Logger LOG = LoggerFactory.getLogger(MapCacheSizes.class);

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -127,7 +126,6 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
     }
 
     /** Whether a directory has a server's identity. */
-    @Internal
     public static boolean exists(Path directory) {
         return Files.exists(directory.resolve(FILE));
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
@@ -511,7 +510,6 @@ public final class StorageServer implements AutoCloseable {
     }
 
     /** Like the other method, with {@link MapCacheSizes#locationBytes memory for locations}. */
-    @Internal
     public static StorageServer start(
             ServerConfig config, MetadataClient client, Metrics metrics, long locationBytes) {
         Deque<AutoCloseable> parts = new ArrayDeque<>();

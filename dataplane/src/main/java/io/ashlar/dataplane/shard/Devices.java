@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.shard;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.DeviceStore;
@@ -68,7 +67,6 @@ public final class Devices {
     }
 
     /** Returns the first mirrors that may have lost unflushed data, in the order of their ids. */
-    @Internal
     public List<MirrorId> suspects(int limit) {
         return suspects.stream().limit(limit).toList();
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.shard;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -195,13 +194,11 @@ public final class Shard implements AutoCloseable {
     }
 
     /** See {@link Leases#keepsName}. */
-    @Internal
     public boolean keepsName(SnapshotRow snapshot) {
         return leases.keepsName(snapshot);
     }
 
     /** See {@link Leases#sourceUser}. */
-    @Internal
     public Optional<SourceUser> sourceUser(VolumeId volume) {
         return leases.sourceUser(volume);
     }
@@ -230,7 +227,6 @@ public final class Shard implements AutoCloseable {
     }
 
     /** Gives a snapshot of a view all its points. The reply arrives on this shard's loop. */
-    @Internal
     public void complete(SnapshotRow snapshot, Reply<SnapshotRow> reply) {
         if (!snapshot.isAbridged()) {
             reply.done(snapshot);
@@ -250,7 +246,6 @@ public final class Shard implements AutoCloseable {
     }
 
     /** See {@link Liveness#judged}. */
-    @Internal
     public void avoid(Avoided avoided, Set<ServerId> alive) {
         liveness.judged(avoided, alive);
     }
@@ -350,13 +345,11 @@ public final class Shard implements AutoCloseable {
     }
 
     /** Returns the volumes that this shard has coordinated or forwarded. */
-    @Internal
     public List<VolumeId> knownVolumes() {
         return leases.known();
     }
 
     /** See {@link Leases#remove}. */
-    @Internal
     public void remove(VolumeId volume) {
         leases.remove(volume);
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.shard;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.loop.GuardedLoop;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.store.ReadLoop;
@@ -18,7 +17,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** Lets devices read from the disk on a shard's event loop. */
-@Internal
 public final class ShardReadLoop implements ReadLoop {
     private final GuardedLoop loop;
     private final Map<Class<?>, Object> shared = new HashMap<>();

@@ -1,10 +1,8 @@
 package io.ashlar.dataplane.source;
 
-import io.ashlar.common.api.Internal;
 import java.util.function.Consumer;
 
 /** A coordinator's connection to the runner of its volume's source. Used on the volume's loop. */
-@Internal
 public interface SourceConnection {
 
     /**

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
@@ -14,7 +13,6 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /** A runner's reply to a {@link SourceRequest}. */
-@Internal
 public sealed interface SourceReply {
 
     /** The length of the header: the request's id, the type, and the length of the body. */
@@ -30,7 +28,6 @@ public sealed interface SourceReply {
     int MAX_RUNS = 1 << 16;
 
     /** Blocks of plaintext from block {@code first} on, which include the requested ones. */
-    @Internal
     record Data(long first, Payload blocks) implements SourceReply {
         private static final int TYPE = 1;
 
@@ -54,7 +51,6 @@ public sealed interface SourceReply {
     }
 
     /** The data and the holes from the first requested block on. */
-    @Internal
     record Status(BlockRuns runs) implements SourceReply {
         private static final int TYPE = 2;
 
@@ -78,7 +74,6 @@ public sealed interface SourceReply {
     }
 
     /** The request has failed: with {@code CORRUPT} for damage, and otherwise only for now. */
-    @Internal
     record Failed(ErrorCode code, String message) implements SourceReply {
         private static final int TYPE = 3;
 

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -8,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 
 /** A coordinator's request for blocks of an external source. Blocks beyond its end are holes. */
-@Internal
 public record SourceRequest(Kind kind, long first, int count) {
 
     /** The length of an encoded request. */

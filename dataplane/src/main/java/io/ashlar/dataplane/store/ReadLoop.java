@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store;
 
-import io.ashlar.common.api.Internal;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
@@ -9,7 +8,6 @@ import java.util.function.Function;
  * is the executor of {@link DeviceStore#submitPlugged}, and the caller runs on it. All callbacks
  * except the blocking call run on the loop.
  */
-@Internal
 public interface ReadLoop extends Executor {
     /**
      * Calls {@code signalled} after writes to an eventfd, and {@code closed} when the loop ends.

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
@@ -38,7 +37,6 @@ public sealed interface StoreAnswer {
     record Kinds(byte[] kinds) implements StoreAnswer {}
 
     /** The reply to {@code ListRuns}. */
-    @Internal
     record Runs(BlockRuns runs) implements StoreAnswer {}
 
     /**
@@ -59,7 +57,6 @@ public sealed interface StoreAnswer {
     record Image(PageImage image) implements StoreAnswer {}
 
     /** The reply to {@code ListZeros}. */
-    @Internal
     record Zeros(List<ZeroRun> runs) implements StoreAnswer {}
 
     /** The reply to {@code ReadTail}. */

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.SnapshotId;
@@ -56,7 +55,6 @@ public sealed interface StoreRequest {
      * Lists zero runs, not necessarily all. No snapshot that the mirror has when the request
      * arrives needs an old version of their blocks.
      */
-    @Internal
     record ListZeros() implements StoreRequest {}
 
     /**
@@ -97,7 +95,6 @@ public sealed interface StoreRequest {
     record Survey(BlockRange range) implements StoreRequest {}
 
     /** Returns block status as runs. For a snapshot, it fails like {@code ReadAsOf}. */
-    @Internal
     record ListRuns(RunQuery query) implements StoreRequest {}
 
     /**

@@ -1,13 +1,10 @@
 package io.ashlar.dataplane.store;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * Selects the blocks that a trim or zeroing skips, because it would change neither their content
  * nor their block status. A skipped block keeps its sequence number (seq), so it takes no space and
  * is not listed as changed (device-format.md, "Trims and zeroing").
  */
-@Internal
 public enum ZeroRule {
     /** Skips no block. Earlier releases know only this rule. */
     SKIP_NONE(0),

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.volume;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.netty.channel.EventLoop;
 import java.util.List;
@@ -47,7 +46,6 @@ public interface AttachedVolume {
      * Flushes for a client that is leaving and cannot be told of an error. If the client is due a
      * report of lost writes, this fails, and the report stays due.
      */
-    @Internal
     default void finalFlush(Reply<Done> reply) {
         flush(reply);
     }
@@ -56,14 +54,12 @@ public interface AttachedVolume {
      * Declares that the client has written nothing before this attachment, so that no earlier loss
      * is reported to it (P5).
      */
-    @Internal
     default void declareNew() {}
 
     /**
      * Tells a new attachment that the metadata counts this many losses, all of them reported. The
      * coordinator may not know that yet.
      */
-    @Internal
     default void lossesReported(long losses) {}
 
     /**

@@ -1,13 +1,11 @@
 package io.ashlar.dataplane.volume;
 
-import io.ashlar.common.api.Internal;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Passes every call to another attachment. A subclass overrides the calls that it changes. */
-@Internal
 public abstract class DelegatingVolume implements AttachedVolume {
     private final AttachedVolume volume;
 

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.volume;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -13,7 +12,6 @@ import java.util.UUID;
  *     another id on each path. Servers with wire version 6 know only this key
  * @param name a digest of the host's name alone; empty for a path through such a server
  */
-@Internal
 public record HostIdentity(UUID id, Optional<UUID> name) {
 
     public List<UUID> keys() {

@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.volume;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * What the paths of a multipath host know about lost unflushed writes (protocol.md, P5). Both
  * numbers are values of the volume's count of losses, or 0.
@@ -9,7 +7,6 @@ import io.ashlar.common.api.Internal;
  * @param due the latest loss that the host must be told of
  * @param told the latest loss whose report the host is known to have received
  */
-@Internal
 public record HostLosses(long due, long told) {
 
     /** No loss. */

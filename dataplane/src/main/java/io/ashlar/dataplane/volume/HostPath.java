@@ -1,12 +1,9 @@
 package io.ashlar.dataplane.volume;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * One of the paths through which a multipath host reaches a volume. A front end implements it, and
  * passes it to {@link AttachedVolume#arrive(HostPath, Reply)}. All calls run on the volume's loop.
  */
-@Internal
 public interface HostPath {
 
     /** How well a path reaches the volume. */

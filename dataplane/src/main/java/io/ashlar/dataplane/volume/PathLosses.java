@@ -1,13 +1,10 @@
 package io.ashlar.dataplane.volume;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * Decides whether a flush on one path of a multipath host must report lost writes (protocol.md,
  * P5). Every path reports a loss once, until the host is known to have received one of the reports.
  * Not thread-safe.
  */
-@Internal
 public final class PathLosses {
 
     private HostLosses known = HostLosses.NONE;

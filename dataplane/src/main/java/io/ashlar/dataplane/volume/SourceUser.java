@@ -1,11 +1,9 @@
 package io.ashlar.dataplane.volume;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.source.SourceConnection;
 import io.netty.channel.EventLoop;
 
 /** The coordinator of a volume that reads from an external source. */
-@Internal
 public interface SourceUser {
 
     /** Returns the volume's event loop. */

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.volume;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
@@ -27,7 +26,6 @@ public interface VolumeDirectory {
      * (protocol.md, "New clients"). Fails with {@code HELD} if a client of another export may still
      * be due a report.
      */
-    @Internal
     default void endLossReports(String name, Reply<ExportInfo> reply) {
         find(name, reply);
     }
@@ -36,7 +34,6 @@ public interface VolumeDirectory {
      * Finds this server's coordinator of a volume, for the runner that has opened its source. Fails
      * with {@code DENIED} unless the token is that of the runner's current claim.
      */
-    @Internal
     default void findSourceUser(VolumeId volume, UUID token, Reply<SourceUser> reply) {
         reply.failed(ErrorCode.NOT_FOUND, "no export has an external source");
     }

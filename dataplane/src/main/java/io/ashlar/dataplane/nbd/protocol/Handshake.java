@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.AttachExport;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect.BeginTransmission;
@@ -91,7 +90,6 @@ public final class Handshake {
     }
 
     /** Returns whether the client has declared that it has no earlier writes. */
-    @Internal
     public boolean isNewClient() {
         return newClient;
     }
@@ -99,20 +97,17 @@ public final class Handshake {
     /**
      * Returns whether the client has started TLS as a process of the cluster. This proves nothing.
      */
-    @Internal
     public boolean isClusterProcess() {
         return clusterProcess;
     }
 
     /** Returns whether the pending {@link FindExport} must also end the volume's loss reports. */
-    @Internal
     public boolean endsLossReports() {
         return pending instanceof PendingQuery.Export(int code, _)
                 && code == OptionCode.CLIENTS_ENDED;
     }
 
     /** Returns the offer for which the pending {@link FindExport} must find a coordinator. */
-    @Internal
     public Optional<SourceOffer> sourceOffer() {
         return pending instanceof PendingQuery.Source(SourceOffer offer)
                 ? Optional.of(offer)

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import java.util.UUID;
  *
  * @param token the secret of the runner's claim in the mapping tables
  */
-@Internal
 public record SourceOffer(VolumeId volume, UUID token) {
 
     private static final int BYTES = 24;

@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-import io.ashlar.common.api.Internal;
-
 /** The TLS policy of a listener. The NBD specification's names are in parentheses. */
 public enum TlsMode {
     /** Plain connections only (NOTLS). */
@@ -11,11 +9,9 @@ public enum TlsMode {
     /** No option but STARTTLS and ABORT is answered before TLS (FORCEDTLS). */
     REQUIRED,
     /** Like {@link #REQUIRED}, and the client must present a certificate. */
-    @Internal
     MUTUAL;
 
     /** Returns whether clients without TLS are refused. */
-    @Internal
     public boolean isForced() {
         return this == REQUIRED || this == MUTUAL;
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net.wire;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 
@@ -32,11 +31,8 @@ public enum FrameType {
     READ_AS_OF(0x21),
     SURVEY_AS_OF(0x22),
     LIST_SINCE(0x23),
-    @Internal
     LIST_ZEROS(0x24),
-    @Internal
     COPY_ZEROS(0x25),
-    @Internal
     LIST_RUNS(0x2F),
 
     FENCED(0x40),
@@ -55,9 +51,7 @@ public enum FrameType {
     FAILED(0x4D),
     CUTS(0x4E),
     ABSENT(0x4F),
-    @Internal
     ZEROS(0x50),
-    @Internal
     RUNS(0x5F),
 
     FORWARD_OPEN(0x80),

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net.wire;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.message.FromHolder;
@@ -49,7 +48,7 @@ public final class WireCodec {
     static final int HOST_NAME_VERSION = 7;
 
     /** The first version with runs, in block status and in resyncs. */
-    @Internal public static final int RUNS_VERSION = 8;
+    public static final int RUNS_VERSION = 8;
 
     /** The most blocks that one message carries or asks to read (1 MiB). */
     public static final int MAX_BLOCKS = 256;

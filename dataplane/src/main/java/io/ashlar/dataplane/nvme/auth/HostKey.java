@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nvme.auth;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -12,7 +11,6 @@ import java.util.Optional;
  * A host's key in the mapping tables. A host uses the TLS key or, without TLS, the DH-HMAC-CHAP
  * secret.
  */
-@Internal
 public record HostKey(TlsKey tls, String secret) {
 
     public static HostKey generate() {

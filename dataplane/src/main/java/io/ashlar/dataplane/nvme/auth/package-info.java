@@ -6,9 +6,7 @@
  * target hands it handshake records, and the payloads of Authentication Send and Authentication
  * Receive. DH-HMAC-CHAP protects only the start of a connection; TLS also protects what follows.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.nvme.auth;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

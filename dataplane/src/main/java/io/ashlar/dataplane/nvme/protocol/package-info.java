@@ -6,9 +6,7 @@
  * Specification. Comments name fields by the specifications' abbreviations. All numbers on the wire
  * are little-endian.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.nvme.protocol;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,9 +3,7 @@
  * work much worse than their peers (failure-detection.md). {@code Prober} runs the measurements on
  * a thread of its own; the histories are pure state machines.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.server.probe;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,9 +2,7 @@
  * Compares a server's devices with the mapping tables. It detects rollbacks, and deletes what the
  * tables have removed unless a recovery may need it.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.server.recovery;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

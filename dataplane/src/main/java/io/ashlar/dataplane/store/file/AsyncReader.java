@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.file;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.store.ReadLoop;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * Reads short ranges of a file with direct I/O, on the caller's event loop. It reports no errors:
  * the caller must read a range that it did not receive through the page cache.
  */
-@Internal
 public interface AsyncReader {
     /** The maximum length of a range, in bytes: four blocks and their tags. */
     int MAX_BYTES = (16 << 10) + 32;

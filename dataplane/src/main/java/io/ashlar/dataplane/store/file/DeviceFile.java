@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.file;
 
-import io.ashlar.common.api.Internal;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -64,7 +63,6 @@ public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
     }
 
     /** Like {@link #batchReader}, for short reads on event loops. */
-    @Internal
     default Optional<AsyncReader> asyncReader() {
         return Optional.empty();
     }

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
@@ -112,7 +111,6 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     /** Returns the volumes with blocks that the device has compressed, or has tried to. */
-    @Internal
     public Set<VolumeId> compressedVolumes() {
         if (device.version < DeviceTable.COMPRESSION) {
             return Set.of();

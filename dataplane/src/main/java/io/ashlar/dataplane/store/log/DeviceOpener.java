@@ -1,12 +1,10 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.dataplane.store.log.state.MapMemory;
 import java.nio.file.Path;
 
 /** Opens the devices of one server, which share their block map cache. Thread-safe. */
-@Internal
 public final class DeviceOpener {
 
     private final ClusterId cluster;

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -23,7 +22,6 @@ import java.util.function.LongUnaryOperator;
  * Raises the capacity of a device that is not in use. Only the superblock changes, atomically, and
  * every release reads the result.
  */
-@Internal
 public final class DeviceResize {
     /** Checkpoints and the cleaner visit every segment, which is costly if these are small. */
     private static final long MAX_SMALL_SEGMENTS = 1 << 18;

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
@@ -131,7 +130,6 @@ public final class LogStore implements DeviceStore {
      * Sets the test for the volumes to compress. It runs on the device thread, and must not block.
      * Thread-safe.
      */
-    @Internal
     public void compress(Predicate<VolumeId> volumes) {
         thread.core().compressor().select(volumes);
     }
@@ -140,13 +138,11 @@ public final class LogStore implements DeviceStore {
      * Returns whether the used space is about to shrink, because much data is being compressed.
      * Thread-safe.
      */
-    @Internal
     public boolean compressing() {
         return thread.core().failure().isEmpty() && thread.core().compressor().catchingUp();
     }
 
     /** Selects the returning mirrors that may use the clients' headroom. Thread-safe. */
-    @Internal
     public void exempt(Predicate<MirrorId> awaited) {
         thread.core().admission().exempt(awaited);
     }
@@ -155,7 +151,6 @@ public final class LogStore implements DeviceStore {
      * Returns whether files other than the server's devices limit this one's free space.
      * Thread-safe.
      */
-    @Internal
     public boolean isLimitedByOtherFiles(List<LogStore> devices) {
         return thread.core().admission().isFileSystemFull()
                 && !share().isOvercommitted(devices.stream().map(LogStore::share).toList());
@@ -167,7 +162,6 @@ public final class LogStore implements DeviceStore {
     }
 
     /** Returns whether a resync waits for space, or behind other resyncs. Thread-safe. */
-    @Internal
     public boolean delaysResyncs() {
         return thread.core().staleLists().refusing() || !refusedCopies().isEmpty();
     }
@@ -194,7 +188,6 @@ public final class LogStore implements DeviceStore {
      * thread; nothing after the last, or if the device has failed. There is no reply if the device
      * is closed.
      */
-    @Internal
     public void nextToScrub(long mirror, int page, Consumer<Optional<ScrubPage>> reply) {
         thread.nextToScrub(mirror, page, reply);
     }
@@ -219,7 +212,6 @@ public final class LogStore implements DeviceStore {
      * device has failed. Each call advances the counting of those that are not counted yet. There
      * is no reply if the device is closed.
      */
-    @Internal
     public void countSpace(Consumer<Optional<List<MirrorSpace>>> reply) {
         thread.countSpace(reply);
     }
@@ -228,7 +220,6 @@ public final class LogStore implements DeviceStore {
      * Reports the bad blocks that scrubs have found, on the device thread. There is no reply if the
      * device is closed.
      */
-    @Internal
     public void knownDamage(Consumer<List<DamagedPage>> reply) {
         thread.knownDamage(reply);
     }
@@ -266,19 +257,16 @@ public final class LogStore implements DeviceStore {
     }
 
     /** Returns the block map pages that were read from the log on demand. Thread-safe. */
-    @Internal
     public long mapMisses() {
         return thread.core().mapMisses();
     }
 
     /** Returns the memory that the device's pages of locations take. Thread-safe. */
-    @Internal
     public long locationBytes() {
         return thread.core().locationBytes();
     }
 
     /** Returns the live data that the conversion to format 6 has yet to move. Thread-safe. */
-    @Internal
     public long unconvertedBytes() {
         return thread.core().unconvertedBytes();
     }
@@ -318,7 +306,6 @@ public final class LogStore implements DeviceStore {
     }
 
     /** Returns how many pages resyncs and moves have sent to the device since it was opened. */
-    @Internal
     public long copiedPages() {
         return copiedPages.get();
     }

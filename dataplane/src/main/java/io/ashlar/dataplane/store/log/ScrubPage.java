@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.log.state.Device;
@@ -9,7 +8,6 @@ import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.util.Optional;
 
 /** A page of a mirror for which something is stored on the disk. */
-@Internal
 public record ScrubPage(MirrorId mirror, MirrorLabel label, int page) {
 
     /**

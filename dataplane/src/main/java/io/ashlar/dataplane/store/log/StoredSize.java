@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** Computes the space that a device counts for a block of a compressed volume. Thread-safe. */
-@Internal
 public final class StoredSize {
 
     private static final Optional<String> UNAVAILABLE = load();

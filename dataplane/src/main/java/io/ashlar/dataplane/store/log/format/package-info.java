@@ -5,9 +5,7 @@
  * <p>A change here needs a new format version and a golden file. Devices written by earlier
  * releases must still open.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.store.log.format;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -6,9 +6,7 @@
  * <p>All of this work runs on the device thread, in small steps between batches of requests. Only
  * the reads of the segment that is being cleaned run on another thread.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.store.log.gc;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,9 +5,7 @@
  * other block reads on the device thread. The remaining classes scan block maps, build page images
  * for resync, and scrub.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.store.log.read;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

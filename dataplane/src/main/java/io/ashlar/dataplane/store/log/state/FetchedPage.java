@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log.state;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.store.log.format.LogRecord;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * A map page that an event loop reads from the log. It stands for the page only while it {@link
  * #isCurrent}. One thread fills and decodes it, and it does not change afterwards.
  */
-@Internal
 public final class FetchedPage {
     private final BlockMap map;
     private final int number;

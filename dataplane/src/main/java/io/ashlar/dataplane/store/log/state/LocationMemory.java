@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log.state;
 
-import io.ashlar.common.api.Internal;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * on demand. Once it is used up, a device that has less than an equal share gets slots from those
  * that have more. Thread-safe.
  */
-@Internal
 public final class LocationMemory {
 
     private static final int SLOTS_PER_CHUNK = 32;

@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.store.log.state;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * The memory for block map pages that the devices of a server share. Each open device adds its
  * share of page slots, and holds a {@link Quota} of them.
@@ -10,7 +8,6 @@ import io.ashlar.common.api.Internal;
  * them act as one, all hands turn at the same rate: a device that has examined fewer of its slots
  * than the others catches up, and gives up the slots that are empty or were not used. Thread-safe.
  */
-@Internal
 public final class MapMemory {
 
     /** A device keeps a quarter of its share, because a borrower may hang and return nothing. */

@@ -5,9 +5,7 @@
  * <p>Only the device thread changes this state. Short reads look up block maps from other threads,
  * and use {@link MapSeqLock} to check that the map did not change during the lookup.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.store.log.state;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,9 +4,7 @@
  *
  * <p>This is the lowest layer of the log store. It knows nothing about the disk format.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.store.log.task;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,9 +5,7 @@
  * <p>{@link Replay} applies a record to the in-memory state. The same code runs when the record is
  * appended and when recovery reads it, so both arrive at the same state.
  */
-@Internal
 @NullMarked
 package io.ashlar.dataplane.store.log.write;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;
