@@ -1,6 +1,5 @@
 package io.ashlar.ops.action;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
@@ -19,7 +18,6 @@ import java.util.Optional;
  * Manages the keys of NVMe hosts. Keys are generated and decrypted here, so the metadata group sees
  * them only sealed. Creating and rotating can be repeated, and then return the same key.
  */
-@Internal
 public final class NvmeHostKeys {
 
     private final ClusterAccess cluster;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.action;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.stream.Gatherers;
 
 /** Asks the leader for the space of the cluster and of volumes. */
-@Internal
 public final class SpaceQueries {
 
     private SpaceQueries() {}

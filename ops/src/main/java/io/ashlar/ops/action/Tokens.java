@@ -1,6 +1,5 @@
 package io.ashlar.ops.action;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -20,7 +19,6 @@ import java.util.HexFormat;
 import java.util.function.Consumer;
 
 /** Creates, lists and revokes API tokens. The metadata group sees only the hash of a secret. */
-@Internal
 public final class Tokens {
     private static final String SECRET_PREFIX = "ashlar_";
     private static final int SECRET_BYTES = 32;

@@ -8,9 +8,7 @@
  * warnings to callbacks. Nothing here parses arguments, prints, prompts or chooses an output
  * format.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.action;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

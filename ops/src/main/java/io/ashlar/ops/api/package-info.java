@@ -6,9 +6,7 @@
  * defines the routes, {@code route} binds and describes them, and {@code http} is the transport.
  * The operations themselves are those of {@code io.ashlar.ops.action}.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.api;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

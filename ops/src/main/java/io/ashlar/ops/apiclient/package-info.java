@@ -3,9 +3,7 @@
  * too. After {@code ashlar login}, the command line runs its usual actions on a {@code
  * RelayClient}, and leaves work on a volume's data to the API's jobs.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.apiclient;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

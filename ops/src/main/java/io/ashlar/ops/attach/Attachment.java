@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -168,7 +167,6 @@ public final class Attachment implements AutoCloseable {
     }
 
     /** Like {@link #make(Wish, Supplier)}, with the connector's certificate. */
-    @Internal
     public static Attachment make(
             NbdConnector connector, Wish wish, Supplier<List<HostPort>> servers) {
         NbdDriver driver = NbdDriver.open();
@@ -351,7 +349,6 @@ public final class Attachment implements AutoCloseable {
     }
 
     /** Like {@link #end(NbdDevice, boolean)}, and passes on the warning of a failed flush. */
-    @Internal
     public static void end(NbdDevice device, boolean evenInUse, Consumer<String> warnings) {
         try (NbdDriver driver = NbdDriver.open()) {
             if (!driver.attached(device)) {

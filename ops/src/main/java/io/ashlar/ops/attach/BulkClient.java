@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -166,7 +165,6 @@ public final class BulkClient implements AutoCloseable {
      *
      * @param requireNoLoss runs after a flush that was resent, and must throw if writes were lost
      */
-    @Internal
     public void flush(Runnable requireNoLoss) {
         try {
             flush();
@@ -188,7 +186,6 @@ public final class BulkClient implements AutoCloseable {
     }
 
     /** Like {@link #status(long, int)}, for a range of any length. */
-    @Internal
     public List<List<Run>> status(long offset, long length) {
         return call(current -> current.status(offset, length));
     }

@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.nbd.protocol.SourceOffer;
@@ -14,14 +13,12 @@ import java.util.concurrent.locks.ReentrantLock;
  * A runner's connection to the coordinator of a volume whose source it serves. The runner opens it,
  * so it needs no port of its own. One thread receives; any may reply.
  */
-@Internal
 public final class CoordinatorLink implements AutoCloseable {
 
     /** The coordinator sends a ping every 2 s. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** A request, with the id that its reply needs. */
-    @Internal
     public record Received(long id, SourceRequest request) {}
 
     private final NbdConnector.Connection<SocketWire> connection;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -23,7 +22,6 @@ import java.util.Set;
  * @param server empty for a Unix socket
  * @param certificates a directory in the layout of qemu and libnbd
  */
-@Internal
 public record NbdAddress(
         Optional<HostPort> server,
         Optional<Path> socket,

@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
@@ -26,7 +25,6 @@ import javax.net.ssl.SSLException;
  * certificate has access to all data, and clients reach servers at floating addresses and at pods'
  * addresses, which no certificate lists.
  */
-@Internal
 public final class NbdConnector {
 
     /** Connects without TLS. */

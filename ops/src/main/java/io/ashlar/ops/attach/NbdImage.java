@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
@@ -21,7 +20,6 @@ import java.util.function.Supplier;
  * Reads any server's NBD export over one connection, because {@code qemu-nbd} accepts only one by
  * default. It sends no change. Once the connection has failed, all reads fail. Thread-safe.
  */
-@Internal
 public final class NbdImage implements SourceImage {
 
     /** A client's read is widened to the usual cluster size of a qcow2 image, 64 KiB. */

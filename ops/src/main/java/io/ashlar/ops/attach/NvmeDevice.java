@@ -1,13 +1,11 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 /** Sends Ashlar's own admin command to a block device of Linux's NVMe driver. */
-@Internal
 public final class NvmeDevice {
 
     /** NVME_IOCTL_ADMIN_CMD, and the layout of its {@code struct nvme_passthru_cmd}. */

@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -38,7 +37,6 @@ public final class PlainClient implements AutoCloseable {
     }
 
     /** Like {@link #attach(HostPort, String)}, with the connector's certificate. */
-    @Internal
     public static PlainClient attach(NbdConnector connector, HostPort server, String volume) {
         return new PlainClient(ServerLink.open(connector, server, volume, _ -> {}));
     }

@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -34,7 +33,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It serves one connection at a time, with one platform thread for each direction.
  */
-@Internal
 public final class Relay implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Relay.class);

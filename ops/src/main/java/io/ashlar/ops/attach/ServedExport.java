@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import java.util.Optional;
 
@@ -10,7 +9,6 @@ import java.util.Optional;
  * @param volumeId empty if the server sent none
  * @param encrypted whether the connection used TLS
  */
-@Internal
 public record ServedExport(
         HostPort server, String name, Optional<Long> volumeId, boolean encrypted) {
 

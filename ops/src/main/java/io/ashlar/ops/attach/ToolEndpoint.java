@@ -1,6 +1,5 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -22,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * Lets a child process, such as qemu-img or fio, use an export. With TLS, the child connects to a
  * {@link Relay} in a directory that only this user can enter, and so needs no certificate.
  */
-@Internal
 public final class ToolEndpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(ToolEndpoint.class);

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.ArrayDeque;
@@ -18,7 +17,6 @@ import java.util.function.Consumer;
  *
  * @param <T> the type of a task's result
  */
-@Internal
 public final class Ahead<T> implements AutoCloseable {
     private record Task<T>(Future<T> result, long bytes) {}
 

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.DiskIdentity;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Optional;
  *
  * @param identity the identity that the volume has adopted from another
  */
-@Internal
 public record BackupDetails(
         BackupOwner owner,
         List<AppliedSchedule> schedules,

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.time.Duration;
@@ -23,7 +22,6 @@ import java.util.concurrent.locks.LockSupport;
  * {@link #close} and {@link #release} may be called on any thread, also on an interrupted one and
  * in a shutdown hook.
  */
-@Internal
 public final class BackupHold implements AutoCloseable {
 
     /**

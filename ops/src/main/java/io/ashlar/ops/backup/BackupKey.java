@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +72,6 @@ public final class BackupKey {
     }
 
     /** Returns a new key, as the line of a key file. */
-    @Internal
     public static String generate() {
         byte[] secret = new byte[LEAST_BYTES];
         new SecureRandom().nextBytes(secret);
@@ -81,7 +79,6 @@ public final class BackupKey {
     }
 
     /** Returns the line of a key file whose key is fit for new backups. */
-    @Internal
     public static String readText(Path path) {
         BackupKey key = read(path);
         key.requireSecret();

@@ -1,11 +1,9 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Who has made a backup. Retention counts the backups of each owner separately. */
-@Internal
 public enum BackupOwner {
     /** An operator's schedule, the command line, or an {@code admin} token. */
     OPERATOR,

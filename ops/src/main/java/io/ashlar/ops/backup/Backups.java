@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -106,7 +105,6 @@ public final class Backups implements AutoCloseable {
      *
      * @param uncached whether no read may be answered from this machine's page cache
      */
-    @Internal
     public static Backups open(StoreDefinition store, boolean uncached) {
         return open(store.location(), store.backupKey(), Optional.of(store.bucket()), uncached);
     }
@@ -134,7 +132,6 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Opens a store so that no read is answered from this machine's page cache. */
-    @Internal
     public static Backups openUncached(String location, Optional<BackupKey> key) {
         return open(location, key, Optional.empty(), true);
     }
@@ -198,13 +195,11 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Returns a view of this store that has these options in the commands of its messages. */
-    @Internal
     public Backups withOptions(String options) {
         return new Backups(objects, key, compression, environment.withOptions(options));
     }
 
     /** Returns the marker that this store has if it is registered with this key. */
-    @Internal
     public StoreMarker marker() {
         return new StoreMarker(objects, key);
     }
@@ -213,7 +208,6 @@ public final class Backups implements AutoCloseable {
      * Checks that the store works, and that the key fits it. The marker is proof enough, so that
      * one damaged volume does not prevent the restore of the others.
      */
-    @Internal
     public void check() {
         if (!marker().exists()) {
             stores(Optional.empty()).forEach(StoreChecks::requireKey);
@@ -223,7 +217,6 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Says who holds a backup of this store, and how the hold ends. */
-    @Internal
     public String describe(Hold hold) {
         return hold.description(environment);
     }
@@ -237,7 +230,6 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Lists the volumes that have a directory in the store. */
-    @Internal
     public List<String> volumes() {
         return objects.directories().stream().filter(ObjectNames::isValid).toList();
     }
@@ -266,7 +258,6 @@ public final class Backups implements AutoCloseable {
      * @param problems receives the volume and a description of each damaged backup, and of each
      *     volume whose backups have another key
      */
-    @Internal
     public List<LabelledBackup> listLabelled(BiConsumer<String, String> problems) {
         List<LabelledBackup> all = new ArrayList<>();
         for (VolumeStore store : stores(Optional.empty()).toList()) {
@@ -309,7 +300,6 @@ public final class Backups implements AutoCloseable {
      * @param identity empty if the backup does not record its cluster
      * @param usedByHosts whether the volume was published to an NVMe host
      */
-    @Internal
     public record Original(
             int blockBytes,
             Map<String, String> labels,
@@ -320,7 +310,6 @@ public final class Backups implements AutoCloseable {
             boolean usedByHosts) {}
 
     /** Reads those settings with one request. */
-    @Internal
     public Original settings(Backup backup) {
         return current(backup).settings();
     }
@@ -330,14 +319,12 @@ public final class Backups implements AutoCloseable {
      *
      * @param skipUnreadable whether damaged blocks read as zeros, with a warning
      */
-    @Internal
     public SourceImage image(Backup backup, FrameCache cache, boolean skipUnreadable) {
         return new BackupImage(
                 store(backup.volume()), current(backup).backup(), cache, skipUnreadable);
     }
 
     /** Returns what tells a backup from another with the same name. */
-    @Internal
     public static String version(Backup backup) {
         return backup.cluster() + "/" + backup.volumeId() + "/" + backup.snapshotId();
     }
@@ -522,7 +509,6 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Also runs {@code accepted} when the pruning can no longer be refused. */
-    @Internal
     public PruneResult applyRetention(
             String volume,
             Retention retention,
@@ -601,7 +587,6 @@ public final class Backups implements AutoCloseable {
      * Whether the operator has made a backup. Earlier releases did not record that, so the name
      * then decides.
      */
-    @Internal
     public boolean isMadeByOperator(Backup backup) {
         Root root = current(backup);
         return !root.records(BackupOwner.UNKNOWN)

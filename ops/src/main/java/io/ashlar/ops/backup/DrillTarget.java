@@ -1,10 +1,8 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.ops.attach.BulkExport;
 
 /** The temporary volume to which a drill restores. It reads as zeros at first. Thread-safe. */
-@Internal
 public interface DrillTarget extends RestoreTarget, AutoCloseable {
 
     /** Receives data that was read, on any thread. */

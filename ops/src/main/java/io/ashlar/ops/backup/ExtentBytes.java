@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -8,7 +7,6 @@ import java.util.function.LongBinaryOperator;
 import java.util.stream.IntStream;
 
 /** A number of bytes for each extent of a volume. Thread-safe. */
-@Internal
 public final class ExtentBytes {
 
     private final VolumeRow volume;

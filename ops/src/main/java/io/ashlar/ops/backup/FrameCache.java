@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +9,6 @@ import java.util.function.Consumer;
  * The decoded chunks and block maps that a process has recently fetched from its backups, or is
  * fetching. It drops the least recently used beyond its size. Thread-safe.
  */
-@Internal
 public final class FrameCache {
 
     private static final long MAX_BYTES = 160 << 20;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import java.time.Instant;
 import java.util.UUID;
 
@@ -13,7 +12,6 @@ import java.util.UUID;
  * @param active whether the owner has sent a heartbeat recently. A hold without heartbeats protects
  *     its backup all the same, because its owner may be resumed
  */
-@Internal
 public record Hold(
         UUID id, String volume, String backup, String owner, Instant since, boolean active) {
 

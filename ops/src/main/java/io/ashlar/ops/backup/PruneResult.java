@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /**
@@ -8,5 +7,4 @@ import java.util.List;
  *
  * @param held the holds on the expired backups that were not deleted
  */
-@Internal
 public record PruneResult(Backups.Pruned pruned, List<Hold> held) {}

@@ -2,7 +2,6 @@ package io.ashlar.ops.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -27,7 +26,6 @@ import java.util.zip.CRC32;
  * for a restore. It has comments, and lines {@code FIELD: VALUE}. The last field is a checksum of
  * the others.
  */
-@Internal
 public final class RecoveryKit {
     private static final String VERSION_FIELD = "ashlar-recovery-kit";
     private static final String VERSION = "1";

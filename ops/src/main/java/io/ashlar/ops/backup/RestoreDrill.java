@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -16,7 +15,6 @@ import java.util.function.Function;
  * two. The restore is the one that users run: it checks every frame against the checksum or
  * authentication tag that was stored with it. One thread calls it.
  */
-@Internal
 public final class RestoreDrill {
     /** How often the newest backup is chosen, because a pruning may delete it before it is held. */
     private static final int ATTEMPTS = 3;

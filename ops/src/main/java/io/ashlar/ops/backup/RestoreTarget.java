@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.ops.attach.BulkClient;
 
 /**
@@ -22,17 +21,14 @@ public interface RestoreTarget {
      * Announces that the restore begins. It begins again, and repeats its writes, if a pruning has
      * moved the backup's data.
      */
-    @Internal
     default void begin() {}
 
     /** Returns the offset below which an earlier attempt has written everything. */
-    @Internal
     default long resumesAt() {
         return 0;
     }
 
     /** Announces that everything below an offset has been written. One thread calls it. */
-    @Internal
     default void completeBelow(long offset) {}
 
     /** Writes a part of an array at an offset in bytes. */

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.objects.ObjectStore;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,7 +11,6 @@ import java.util.function.Supplier;
  * hangs from delaying the jobs of other stores again and again: each store has a {@link
  * StoreBreaker}, and retries end early while other jobs wait. Thread-safe.
  */
-@Internal
 public final class SharedStores {
     private static final ScopedValue<SharedStores> CURRENT = ScopedValue.newInstance();
 

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -15,7 +14,6 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** Copies ranges of a snapshot to a volume. Blocks of zeros take no space there. */
-@Internal
 public final class SnapshotCopy {
 
     private static final int PIECE_BYTES = 1 << 20;

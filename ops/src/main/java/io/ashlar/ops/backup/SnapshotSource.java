@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -62,7 +61,6 @@ public final class SnapshotSource {
     }
 
     /** Returns a source whose backup records these details. */
-    @Internal
     public SnapshotSource with(BackupDetails recorded) {
         return new SnapshotSource(view, snapshot, export, recorded);
     }
@@ -100,7 +98,6 @@ public final class SnapshotSource {
     }
 
     /** Connects a client that reads the snapshot's data. */
-    @Internal
     public BulkClient open() {
         return BulkClient.attach(export, List.of());
     }
@@ -136,7 +133,6 @@ public final class SnapshotSource {
      * @param enough ends the listing early; it is asked between two requests
      * @return the offset up to which the listing is complete
      */
-    @Internal
     public long list(
             Optional<SnapshotMark> since,
             long from,

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -9,7 +8,6 @@ import java.util.function.Supplier;
  * Observes the requests of one job to its backup store, so that a daemon can start another job
  * while this one is blocked. Thread-safe.
  */
-@Internal
 public final class StoreActivity implements InterceptedStore.Interceptor {
     /** A job is blocked if it has requests in flight, and none has ended for this long. */
     public static final Duration BLOCKED_AFTER = Duration.ofSeconds(3);

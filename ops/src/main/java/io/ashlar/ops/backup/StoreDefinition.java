@@ -2,7 +2,6 @@ package io.ashlar.ops.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.objects.BucketSettings;
 import java.util.Optional;
 
@@ -11,7 +10,6 @@ import java.util.Optional;
  *
  * @param key the line that a key file would have; empty if the store is not encrypted
  */
-@Internal
 public record StoreDefinition(String name, String location, String key, BucketSettings bucket) {
     /** Identifies the key without revealing it; empty if there is none. */
     public String keyId() {

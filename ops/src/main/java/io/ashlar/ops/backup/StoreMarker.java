@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
@@ -12,7 +11,6 @@ import java.util.Optional;
  * the recovery kit could not restore. It also tells the store from another directory at the same
  * path, such as a local one on another machine.
  */
-@Internal
 public final class StoreMarker {
     private static final String PREFIX = "_store-";
 

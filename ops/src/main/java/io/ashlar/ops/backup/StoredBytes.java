@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.CompressionSample;
 import io.ashlar.dataplane.store.log.StoredSize;
@@ -15,7 +14,6 @@ import java.util.function.Supplier;
  * Counts data in the unit of devices and reservations: the bytes that a volume's mirrors store,
  * after compression. It discards the data. Thread-safe.
  */
-@Internal
 public final class StoredBytes implements SnapshotCopy.Target {
 
     /** How many pages are remembered. Forgetting one can only raise the count. */

@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -13,7 +12,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Estimates {@link StoredBytes} from a sample, for data at another site. Not thread-safe. */
-@Internal
 public final class StoredEstimate {
 
     /** Less data counts with its plain size. */

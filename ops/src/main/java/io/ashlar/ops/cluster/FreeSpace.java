@@ -1,6 +1,5 @@
 package io.ashlar.ops.cluster;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -20,7 +19,6 @@ import java.util.stream.LongStream;
  * The free space that devices report. That of data which was just deleted, or is being compressed,
  * comes with a delay.
  */
-@Internal
 public final class FreeSpace {
 
     /**

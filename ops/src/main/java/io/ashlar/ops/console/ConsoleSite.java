@@ -2,7 +2,6 @@ package io.ashlar.ops.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
  * The files and data of the console, independent of the HTTP server. Paths start with a slash and
  * are relative to the page, so that a server can mount the site under any prefix. Thread-safe.
  */
-@Internal
 public final class ConsoleSite {
 
     /** No path can leave the site's resources, or name a class. */

@@ -2,7 +2,6 @@ package io.ashlar.ops.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.api.Internal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +9,6 @@ import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
 /** An HTTP response body that is compressed once and then reused for all requests. */
-@Internal
 public final class Content {
 
     private final String type;

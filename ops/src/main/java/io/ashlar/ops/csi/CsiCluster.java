@@ -1,6 +1,5 @@
 package io.ashlar.ops.csi;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.id.SnapshotName;
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * Implements the CSI driver's {@link Cluster} with a metadata client and the shared operations in
  * {@code io.ashlar.ops.action}.
  */
-@Internal
 public final class CsiCluster implements Cluster {
     private static final Logger LOG = LoggerFactory.getLogger(CsiCluster.class);
 

@@ -1,6 +1,5 @@
 package io.ashlar.ops.csi;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
@@ -148,7 +147,6 @@ public final class Driver implements AutoCloseable {
     }
 
     /** Like the other {@code start}, with the options for claims, backups and trims. */
-    @Internal
     public static Driver start(
             Rpc rpc,
             Path socket,

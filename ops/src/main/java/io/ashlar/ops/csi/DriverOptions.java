@@ -1,7 +1,6 @@
 package io.ashlar.ops.csi;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.csi.kubernetes.Api;
@@ -23,7 +22,6 @@ import java.util.Set;
  * @param trimEvery the interval at which the node trims mounted file systems
  * @param shares present if the controller runs NFS servers; it needs {@code kubernetes}
  */
-@Internal
 public record DriverOptions(
         Optional<ApiServer> kubernetes,
         Optional<BackupStoreAccess> store,

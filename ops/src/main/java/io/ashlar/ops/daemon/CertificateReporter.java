@@ -1,6 +1,5 @@
 package io.ashlar.ops.daemon;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.ServerCertificate;
@@ -30,7 +29,6 @@ import org.slf4j.LoggerFactory;
  * Exports the expiry of a daemon's certificates as metrics, and reports it to the metadata group:
  * at the start, after a reload, and periodically. A report may block, so it has its own thread.
  */
-@Internal
 public final class CertificateReporter {
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateReporter.class);

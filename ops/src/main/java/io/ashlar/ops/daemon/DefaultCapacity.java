@@ -1,6 +1,5 @@
 package io.ashlar.ops.daemon;
 
-import io.ashlar.common.api.Internal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +10,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Decides how much of a file system a device takes if its size is not given. */
-@Internal
 public final class DefaultCapacity {
     private static final int SHARED_PERCENT = 90;
     private static final int DEDICATED_PERCENT = 99;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.daemon;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Metrics;
@@ -39,7 +38,6 @@ public final class MetadataProcess implements AutoCloseable {
     }
 
     /** Starts the peer, with {@link MetadataPeer#startAutomatic} if {@code automatic} is set. */
-    @Internal
     public static MetadataProcess start(PeerConfig config, boolean automatic) {
         Metrics metrics = new Metrics();
         SharedRegistries.into(metrics);

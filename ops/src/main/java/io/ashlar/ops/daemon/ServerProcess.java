@@ -1,6 +1,5 @@
 package io.ashlar.ops.daemon;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -57,7 +56,6 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** Like the other method, with this much memory for block locations. */
-    @Internal
     public static ServerProcess start(
             ServerConfig config, List<HostPort> group, long locationBytes) {
         Metrics metrics = new Metrics();

@@ -1,6 +1,5 @@
 package io.ashlar.ops.doctor;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.NbdSecurity;
@@ -18,7 +17,6 @@ import java.util.function.Predicate;
  * Finds servers that give data to clients without credentials. That may be intended on a trusted
  * network, so it is no problem of the health model.
  */
-@Internal
 public final class AccessCheck {
 
     private static final String KIND = "open-access";

@@ -1,6 +1,5 @@
 package io.ashlar.ops.doctor;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.api.Answer;
@@ -38,7 +37,6 @@ public final class ClusterCheck {
     }
 
     /** Checks all servers, and compares their versions with those of the metadata peers. */
-    @Internal
     public static List<Warning> of(
             Answer.Servers cluster, ClusterVersions versions, Predicate<HostPort> listens) {
         ClusterCheck check = new ClusterCheck(cluster);

@@ -1,6 +1,5 @@
 package io.ashlar.ops.explain;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -22,7 +21,6 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /** Asks the metadata leader for the health of volumes. A leader of an earlier version has none. */
-@Internal
 public final class Conditions {
 
     private Conditions() {}

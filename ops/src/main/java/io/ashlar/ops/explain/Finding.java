@@ -1,7 +1,6 @@
 package io.ashlar.ops.explain;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.Remedy;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,6 @@ public record Finding(
      * escaped. A finding without a cause is a message of the leader, in which {@code
      * ProblemFindings} has left only the remedy of its kind.
      */
-    @Internal
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public List<Remedy> remedies() {
         return Remedy.allIn(why.isEmpty() ? what : todo);

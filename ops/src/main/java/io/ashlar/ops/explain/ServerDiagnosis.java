@@ -1,6 +1,5 @@
 package io.ashlar.ops.explain;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -47,7 +46,6 @@ public final class ServerDiagnosis {
      *
      * @param volumes all volumes
      */
-    @Internal
     public static Explanation ask(
             MetadataClient metadata,
             ServerId server,

@@ -1,6 +1,5 @@
 package io.ashlar.ops.explain;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 
@@ -9,7 +8,6 @@ public enum Urgency {
     /** Client I/O is blocked, or data was lost. */
     STOPPED,
     /** The state could not be found out. */
-    @Internal
     UNKNOWN,
     /** One more failure would block I/O or lose data. */
     AT_RISK,

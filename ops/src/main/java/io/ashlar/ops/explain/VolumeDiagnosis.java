@@ -1,6 +1,5 @@
 package io.ashlar.ops.explain;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
@@ -28,7 +27,6 @@ public final class VolumeDiagnosis {
     }
 
     /** Explains a volume's problems and the failures that it would survive. */
-    @Internal
     public static Explanation ask(MetadataClient metadata, VolumeView view, ClusterTables tables) {
         ClusterTables cluster = withScheduleProblems(metadata, VolumeReference.of(view), tables);
         return Conditions.of(metadata, view.volume().id())

@@ -4,9 +4,7 @@
  * <p>It keeps a fixed number of requests in flight. It runs on the client's event loop and submits
  * each request from the completion of an earlier one, so that it needs no thread of its own.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.load;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,9 +5,7 @@
  * reports the cluster's problems, and a peer without a leader reports that. {@code Announcements}
  * decides what to say and when, and a {@code Sender} delivers it.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.notify;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

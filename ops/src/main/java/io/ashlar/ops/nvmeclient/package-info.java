@@ -8,9 +8,7 @@
  * <p>An {@link io.ashlar.ops.nvmeclient.Initiator} is one host with one event loop. Its controllers
  * may be called from any thread. Their futures complete on the loop.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.nvmeclient;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,9 +3,7 @@
  * reach the outside only through the metadata client, {@code RemoteCluster} and {@code
  * ReplicaVolumes}, so a simulation can run them. internals/replication.md has the protocol.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.replication;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

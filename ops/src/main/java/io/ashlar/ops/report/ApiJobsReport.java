@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.OperationRow;
 import java.util.List;
@@ -8,7 +7,6 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** The jobs of the management API, oldest first. */
-@Internal
 public record ApiJobsReport(List<Row> jobs) implements Report {
     /**
      * One job.

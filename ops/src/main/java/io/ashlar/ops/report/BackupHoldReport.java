@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  * @param since when the hold was stored
  * @param active whether the owner still sends heartbeats
  */
-@Internal
 public record BackupHoldReport(
         String id, String volume, String backup, String owner, String since, boolean active) {
 

@@ -1,11 +1,9 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /** The backups in a store, and the holds on them. */
-@Internal
 public record BackupListReport(@JsonUnwrapped BackupsReport listed, List<BackupHoldReport> holds)
         implements Report {
     @Override

@@ -1,11 +1,9 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** The holds that {@code ashlar backup release} has removed. */
-@Internal
 public record BackupReleaseReport(List<BackupHoldReport> released) implements Report {
     @Override
     public String text() {

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /**
@@ -9,7 +8,6 @@ import java.util.List;
  *
  * @param held the holds on the expired backups that are kept
  */
-@Internal
 public record BackupRetentionReport(
         @JsonUnwrapped BackupPruneReport pruned, List<BackupHoldReport> held) implements Report {
     @Override

@@ -1,10 +1,8 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 
 /** The address at which {@code ashlar backup serve} has begun to serve a backup. */
-@Internal
 public record BackupServerReport(String backup, String uri, long sizeBytes) implements Report {
 
     @Override

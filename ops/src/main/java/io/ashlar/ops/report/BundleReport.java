@@ -1,16 +1,13 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** The result of {@code ashlar support-bundle}. */
-@Internal
 public record BundleReport(String file, long bytes, List<Missing> missing) implements Report {
 
     /** An entry that could not be collected. */
-    @Internal
     public record Missing(String name, String reason) {}
 
     @Override

@@ -1,12 +1,10 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import java.util.Optional;
 
 /** The space of a pool of volumes, in bytes of data: raw bytes divided by the number of mirrors. */
-@Internal
 public record CapacityReport(
         int mirrors,
         long volumes,

@@ -1,11 +1,9 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import java.util.List;
 
 /** The backups of Kubernetes claims, grouped by claim and oldest first. */
-@Internal
 public record ClaimBackupsReport(List<Row> backups) implements Report {
 
     /**

@@ -2,7 +2,6 @@ package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -16,7 +15,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** A client that has a volume attached. */
-@Internal
 public record ClientReport(
         @JsonPropertyDescription(
                         "An NBD client's address, `SERVER (local)` on a server's unix socket, or an NVMe host's NQN.")
@@ -25,7 +23,6 @@ public record ClientReport(
         @JsonPropertyDescription("The servers to which it is connected.") List<String> servers) {
 
     /** Another report on a volume, with its clients if they are known. */
-    @Internal
     public record Appended(@JsonUnwrapped Report report, Optional<List<ClientReport>> clients)
             implements Report {
 

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
  *
  * @param versions the processes of each version, sorted by version
  */
-@Internal
 public record ClusterVersions(List<Processes> versions) {
 
     /** The version of a running process that has not answered. */

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.FailureTolerance;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
@@ -11,7 +10,6 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** A volume's health, as the command line, the API and the console show it. */
-@Internal
 public record ConditionReport(
         @JsonPropertyDescription(
                         "`yes`, `no` or `unknown`: whether a client can attach it and read all of it.")

@@ -1,12 +1,10 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.SnapshotName;
 import java.util.List;
 
 /** The deleted snapshots that still take space, because clones read from them. */
-@Internal
 public record DeletedSnapshotsReport(List<Snapshot> snapshots) implements Report {
 
     /** The most names that one table cell shows. */

@@ -1,12 +1,10 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import java.util.List;
 import java.util.Optional;
 
 /** The deleted volumes that still take space, because they can be undeleted or have snapshots. */
-@Internal
 public record DeletedVolumesReport(List<Volume> volumes) implements Report {
 
     /**

@@ -1,10 +1,8 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 
 /** A device's capacity in bytes, after {@code device grow}. */
-@Internal
 public record DeviceCapacityReport(String device, long capacity) implements Report {
     @Override
     public String text() {

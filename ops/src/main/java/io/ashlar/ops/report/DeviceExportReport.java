@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import java.util.List;
 
@@ -12,7 +11,6 @@ import java.util.List;
  * @param notCopied the ranges that a move, repair or resync had yet to copy to the exported
  *     mirrors; the image has zeros or outdated data there
  */
-@Internal
 public record DeviceExportReport(@JsonUnwrapped ExportReport export, List<Range> notCopied)
         implements Report {
 

@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobState;
@@ -21,7 +20,6 @@ import java.util.Optional;
  * @param failures the number of consecutive failed drills
  * @param failure the error of the last drill; empty if it succeeded
  */
-@Internal
 public record DrillReport(
         long schedule,
         List<String> volumes,

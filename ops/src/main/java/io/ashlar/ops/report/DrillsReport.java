@@ -2,7 +2,6 @@ package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
@@ -25,7 +24,6 @@ import java.util.stream.Stream;
  * @param report its fields are fields of this report's JSON
  * @param calendars the time zones and weekdays that are not the default, by schedule id
  */
-@Internal
 public record DrillsReport<R extends Report>(
         @JsonUnwrapped R report,
         List<DrillReport> drills,

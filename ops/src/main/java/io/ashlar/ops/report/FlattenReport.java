@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.List;
  * @param flattened whether the volume has no parent any more; false while the copy runs
  * @param dependentSnapshots the volume's snapshots that still read from the parent
  */
-@Internal
 public record FlattenReport(String volume, boolean flattened, List<String> dependentSnapshots)
         implements Report {
 

@@ -1,13 +1,11 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /** The reasons why snapshots are still needed. */
-@Internal
 public record HoldsReport(List<Row> holds) implements Report {
 
     /**

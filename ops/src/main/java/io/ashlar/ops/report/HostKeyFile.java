@@ -1,12 +1,10 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.HostKeyRow;
 import java.util.List;
 
 /** All that an NVMe host needs to connect. Its text is the key file of the service ashlar-nvme. */
-@Internal
 public record HostKeyFile(
         String host,
         String state,

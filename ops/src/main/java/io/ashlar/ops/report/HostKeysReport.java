@@ -1,16 +1,13 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.HostKeyRow;
 import java.util.List;
 
 /** The output of {@code ashlar host-key list}. It has no secrets. */
-@Internal
 public record HostKeysReport(List<KeyedHost> hosts) implements Report {
 
     /** An NVMe host that has a key. */
-    @Internal
     public record KeyedHost(
             String host,
             @JsonPropertyDescription("Only volumes under it can be published to the host.")

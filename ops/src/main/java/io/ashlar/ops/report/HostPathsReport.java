@@ -2,7 +2,6 @@ package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.PathCondition;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The paths that an NVMe host has to a volume or snapshot, for the command line and the API. */
-@Internal
 public record HostPathsReport(
         @JsonPropertyDescription("The volume's name, or `VOLUME@SNAPSHOT`.") String name,
         @JsonPropertyDescription("The host's NQN.") String host,
@@ -22,7 +20,6 @@ public record HostPathsReport(
                 List<NvmePath> paths) {
 
     /** One path. */
-    @Internal
     public record NvmePath(
             String server,
             @JsonPropertyDescription("The server's `host:port`.") String address,
@@ -51,7 +48,6 @@ public record HostPathsReport(
     }
 
     /** A report on a volume, with the paths of its hosts as one more field. */
-    @Internal
     public record Appended(@JsonUnwrapped Report report, List<HostPathsReport> hostPaths)
             implements Report {
         @Override

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequiredAuthentication;
@@ -16,18 +15,15 @@ import java.util.stream.Collectors;
  *
  * @param requireAuth whether every server admits the host only after it has authenticated
  */
-@Internal
 public record HostPublicationReport(@JsonUnwrapped NvmeReport target, boolean requireAuth)
         implements Report {
 
     /** A publication whose host must authenticate. */
-    @Internal
     public record Required(String name, String host) {}
 
     /**
      * A report on a volume, with the publications that require authentication as one more field.
      */
-    @Internal
     public record Appended(@JsonUnwrapped Report report, List<Required> authRequired)
             implements Report {
         @Override

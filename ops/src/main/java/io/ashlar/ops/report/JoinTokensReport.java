@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Machine;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.JoinTokenRow;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 
 /** The join tokens, in order of expiry, without their secrets. */
-@Internal
 public record JoinTokensReport(List<Entry> tokens) implements Report {
 
     /**
@@ -18,7 +16,6 @@ public record JoinTokensReport(List<Entry> tokens) implements Report {
      *
      * @param state unused, used or expired
      */
-    @Internal
     public record Entry(
             String id,
             String role,
@@ -28,7 +25,6 @@ public record JoinTokensReport(List<Entry> tokens) implements Report {
             Optional<String> usedBy) {}
 
     /** A new token. The text is the command for the new machine. */
-    @Internal
     public record Created(String id, String role, String expiresAt, String token)
             implements Report {
         @Override

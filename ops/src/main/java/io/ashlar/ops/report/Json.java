@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import io.ashlar.common.api.Internal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -26,7 +25,6 @@ public final class Json {
     }
 
     /** Like {@link #text}, but passes the text on in pieces, so that its size is not limited. */
-    @Internal
     public static void stream(Object value, Consumer<String> pieces) {
         try (Writer writer =
                 new Writer() {

@@ -1,11 +1,9 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The labels of a volume or snapshot, sorted by key. */
-@Internal
 public record LabelsReport(String name, Map<String, String> labels) implements Report {
 
     @Override

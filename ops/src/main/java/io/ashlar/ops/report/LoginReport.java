@@ -1,10 +1,8 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /** The cluster to which a user is logged in, and the name and rights of the token. */
-@Internal
 public record LoginReport(
         List<String> urls, String cluster, String token, String role, String prefix, String expires)
         implements Report {

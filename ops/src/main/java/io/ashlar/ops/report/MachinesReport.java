@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.metadata.api.Answer;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 
 /** The machines of the built-in authority, sorted by name. */
-@Internal
 public record MachinesReport(long certificateLifetimeSeconds, List<Entry> machines)
         implements Report {
 
@@ -17,7 +15,6 @@ public record MachinesReport(long certificateLifetimeSeconds, List<Entry> machin
      *
      * @param key the SHA-256 of its public key
      */
-    @Internal
     public record Entry(
             String name, String role, Optional<String> address, List<String> volumes, String key) {}
 

@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -14,7 +13,6 @@ import java.util.Optional;
  * @param inSync whether the server is alive and all its mirrors are in sync
  * @param problems warnings that did not stop the command
  */
-@Internal
 public record MaintenanceReport(
         String server,
         Optional<ServersReport.Maintenance> maintenance,

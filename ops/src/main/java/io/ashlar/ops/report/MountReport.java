@@ -1,9 +1,6 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
-
 /** The result of {@code ashlar mount}. */
-@Internal
 public record MountReport(String volume, String directory, String device, String fileSystem)
         implements Report {
 

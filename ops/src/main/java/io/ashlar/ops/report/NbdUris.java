@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
@@ -22,7 +21,6 @@ import java.util.stream.Collectors;
  *
  * @param tlsRequired the NBD addresses of the servers that refuse clients without TLS
  */
-@Internal
 public record NbdUris(Set<HostPort> tlsRequired) {
 
     public static final NbdUris PLAIN = new NbdUris(Set.of());

@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.PublicationNqn;
@@ -52,7 +51,6 @@ public record NvmeReport(
     }
 
     /** Describes the publications of a volume that may have adopted an identity. */
-    @Internal
     public static List<NvmeReport> of(
             ClusterId cluster,
             VolumeView view,
@@ -133,7 +131,6 @@ public record NvmeReport(
                 .filter(PublicationNqn::isNumbered)
                 .map(nqn ->
                         """
-
 
                         This publication has its own subsystem NQN. If 'nvme list-subsys' on the host still shows
                         %s, with or without a suffix,

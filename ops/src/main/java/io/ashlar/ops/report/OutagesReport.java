@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.explain.Conditions;
@@ -12,7 +11,6 @@ import java.util.Optional;
  *
  * @param volumesUnwritable those that are available, but whose writes wait or fail
  */
-@Internal
 public record OutagesReport(
         Optional<Integer> volumesUnavailable, Optional<Integer> volumesUnwritable) {
 

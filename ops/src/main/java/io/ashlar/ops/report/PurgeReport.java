@@ -1,10 +1,8 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /** The output of {@code ashlar volume purge}: each volume as {@code NAME~ID}. */
-@Internal
 public record PurgeReport(List<String> purged) implements Report {
 
     @Override

@@ -1,12 +1,10 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.ReceiverRow;
 import java.util.List;
 import java.util.Optional;
 
 /** The receivers of notifications, by name. */
-@Internal
 public record ReceiversReport(List<Receiver> receivers) implements Report {
 
     /**

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.replication.RemoteSettings;
@@ -9,11 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** The output of {@code ashlar remote list}. */
-@Internal
 public record RemotesReport(List<Remote> remotes) implements Report {
 
     /** One remote. */
-    @Internal
     public record Remote(
             String name,
             RemoteSettings settings,

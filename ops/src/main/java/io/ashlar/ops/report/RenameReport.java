@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.List;
  * @param formerNames the earlier names that stay reserved for its NBD clients
  * @param problems what still refers to the old name
  */
-@Internal
 public record RenameReport(
         String oldName, String name, long id, List<String> formerNames, List<Warning> problems)
         implements Report {

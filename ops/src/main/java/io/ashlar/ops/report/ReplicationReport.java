@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.replication.GroupHealth;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** One replication group, as this cluster sees it. */
-@Internal
 public record ReplicationReport(
         String name,
         String id,
@@ -47,11 +45,9 @@ public record ReplicationReport(
         implements Report {
 
     /** The name of one snapshot of each volume, and the time of their content. */
-    @Internal
     public record ReplicaPoint(String name, @TextForm(time = true) String at) {}
 
     /** The output of {@code ashlar replication list}. */
-    @Internal
     public record Listing(List<ReplicationReport> replications) implements Report {
         public static Listing of(Answer.Replications page) {
             return new Listing(
@@ -80,7 +76,6 @@ public record ReplicationReport(
     }
 
     /** The part of {@code ashlar status} on replication. */
-    @Internal
     public record Summary(int groups, long maxLagSeconds) {
         /** Returns empty if there is no group. */
         public static Optional<Summary> of(Answer.Replications all) {

@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -14,7 +13,6 @@ import java.util.stream.Collectors;
  *     it can report at once
  * @param done whether {@code volumes} have been resumed
  */
-@Internal
 public record ResumeReport(List<Volume> volumes, List<Other> others, boolean more, boolean done)
         implements Report {
 
@@ -24,11 +22,9 @@ public record ResumeReport(List<Volume> volumes, List<Other> others, boolean mor
      * @param extents the number of its extents that wait
      * @param waitsFor the servers with an in-sync mirror that cannot be reached
      */
-    @Internal
     public record Volume(String name, int extents, List<String> waitsFor) {}
 
     /** A volume that stays unavailable. */
-    @Internal
     public record Other(String name, String cause, String remedy) {}
 
     @Override

@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The reverts, restores and imports that have not ended. */
-@Internal
 public record RewritesReport(List<Rewrite> rewrites) implements Report {
 
     /**

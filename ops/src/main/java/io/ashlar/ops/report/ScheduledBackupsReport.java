@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -122,7 +121,6 @@ public record ScheduledBackupsReport(
     }
 
     /** Like {@link #of(Map, Answer.Jobs)}, for schedules that may have calendars. */
-    @Internal
     public static ScheduledBackupsReport of(
             Map<VolumeId, String> names, Answer.Jobs answer, ScheduleCalendars calendars) {
         long now = LastBackup.now(answer);

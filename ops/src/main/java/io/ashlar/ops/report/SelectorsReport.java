@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Labels;
@@ -21,7 +20,6 @@ import java.util.Optional;
  *
  * @param list its fields are fields of this report's JSON
  */
-@Internal
 public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selectors)
         implements Report {
 

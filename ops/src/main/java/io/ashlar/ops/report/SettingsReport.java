@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.DeletionSettings;
 
@@ -10,7 +9,6 @@ import io.ashlar.metadata.model.DeletionSettings;
  *
  * @param undeletePeriodSeconds 0 if deleted volumes are not kept
  */
-@Internal
 public record SettingsReport(
         @JsonUnwrapped StatusReport status,
         long undeletePeriodSeconds,

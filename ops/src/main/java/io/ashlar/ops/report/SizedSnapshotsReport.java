@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.VolumeUsage;
@@ -14,11 +13,9 @@ import java.util.Optional;
  * The output of {@code ashlar snapshot list}: a {@link SnapshotsReport} with the space of each
  * snapshot.
  */
-@Internal
 public record SizedSnapshotsReport(List<Row> snapshots) implements Report {
 
     /** One snapshot, with the figures of {@link SpaceReport.SnapshotSpace}. */
-    @Internal
     public record Row(
             @JsonUnwrapped SnapshotsReport.Snapshot snapshot,
             Optional<Long> dataBytes,

@@ -2,7 +2,6 @@ package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.ScheduleCalendars;
@@ -18,7 +17,6 @@ import java.util.Map;
  * @param report its fields are fields of this report's JSON
  * @param calendars the time zones and weekdays that are not the default, by schedule id
  */
-@Internal
 public record SnapshotSchedulesReport(
         @JsonUnwrapped SchedulesReport report,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Long, ScheduleCalendar> calendars)

@@ -1,14 +1,11 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * The result of an instant restore or a live import: the volume can be used.
  *
  * @param source the backup, or the NBD address
  * @param seconds the time until a runner served the source
  */
-@Internal
 public record SourceStartReport(String volume, String source, double seconds) implements Report {
 
     /** Creates the report of a command that began at this value of {@link System#nanoTime}. */

@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.SourceStatus;
@@ -10,7 +9,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The backups and NBD exports from which volumes still read. */
-@Internal
 public record SourcesReport(List<Source> sources) implements Report {
 
     /**
@@ -22,7 +20,6 @@ public record SourcesReport(List<Source> sources) implements Report {
      * @param state "waiting", "copying", "failing" or "ended"
      * @param dataBytes the source's data, without its holes
      */
-    @Internal
     public record Source(
             String volume,
             String kind,

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.ClassUsage;
@@ -14,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The output of {@code ashlar df}. A figure that is not known is empty. */
-@Internal
 public record SpaceReport(
         @JsonPropertyDescription("Empty for a token with a prefix.") List<ClassSpace> classes,
         @JsonPropertyDescription(
@@ -27,7 +25,6 @@ public record SpaceReport(
         implements Report {
 
     /** The online devices of one class. */
-    @Internal
     public record ClassSpace(
             @JsonPropertyDescription("Absent for the devices without a class.")
                     Optional<String> deviceClass,
@@ -59,7 +56,6 @@ public record SpaceReport(
     }
 
     /** The volumes whose names begin with a prefix. */
-    @Internal
     public record PrefixSpace(
             String prefix,
             long volumes,
@@ -103,7 +99,6 @@ public record SpaceReport(
     }
 
     /** One volume. */
-    @Internal
     public record SpaceUser(
             @JsonPropertyDescription(
                             "`NAME~ID` for a deleted volume that can be undeleted, or that only clones keep.")
@@ -162,7 +157,6 @@ public record SpaceReport(
     }
 
     /** One snapshot. */
-    @Internal
     public record SnapshotSpace(
             String name,
             long id,

@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.objects.BucketSettings;
 import io.ashlar.metadata.model.StoreRow;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import java.util.Optional;
  * @param secretsFile the kit from which processes read the secrets, if these are not in the tables
  * @param savedKit the recovery kit that the command has written
  */
-@Internal
 public record StoreReport(
         String name,
         String location,

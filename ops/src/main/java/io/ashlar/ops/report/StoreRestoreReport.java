@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.Map;
  * @param warnings what the restored volumes lack, for example. Only the JSON form has them, because
  *     the standard error of a failed command then holds nothing but its error
  */
-@Internal
 public record StoreRestoreReport(
         List<String> restored,
         List<String> existing,

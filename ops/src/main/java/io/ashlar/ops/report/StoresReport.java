@@ -1,11 +1,9 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.StoreRow;
 import java.util.List;
 
 /** The registered backup stores, by name. */
-@Internal
 public record StoresReport(List<Store> stores) implements Report {
     /** One store. */
     public record Store(String name, String location, boolean encrypted) {}

@@ -1,13 +1,11 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /** Describes a string field in the OpenAPI file. The code that uses the field checks it. */
-@Internal
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface TextForm {

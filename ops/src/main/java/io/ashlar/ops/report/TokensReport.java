@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Quota;
@@ -15,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The API tokens, sorted by name. It has neither secrets nor their hashes. */
-@Internal
 public record TokensReport(List<Token> tokens) implements Report {
 
     /**
@@ -26,7 +24,6 @@ public record TokensReport(List<Token> tokens) implements Report {
      * @param used what the volumes under its prefix use; empty if it has neither prefix nor quota
      * @param storageQuota its limits on what those volumes store, where 0 means none
      */
-    @Internal
     public record Token(
             long id,
             String name,
@@ -42,7 +39,6 @@ public record TokensReport(List<Token> tokens) implements Report {
     /**
      * A new token with its secret. The text is the secret alone, so that a script can capture it.
      */
-    @Internal
     public record Created(long id, String name, String expiresAt, String secret) implements Report {
 
         /** Builds the report from the token's row. */

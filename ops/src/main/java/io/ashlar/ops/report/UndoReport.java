@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -11,7 +10,6 @@ import java.util.stream.Collectors;
  * @param bytes the bytes that were written back
  * @param skipped the ranges that could not be read, and are zeros now
  */
-@Internal
 public record UndoReport(
         String volume, boolean deleted, long bytes, List<RestoreReport.Range> skipped)
         implements Report {

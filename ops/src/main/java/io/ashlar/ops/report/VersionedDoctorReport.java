@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -11,7 +10,6 @@ import java.util.stream.Collectors;
  *
  * @param warnings risks that may be intended, and do not affect the exit code
  */
-@Internal
 public record VersionedDoctorReport(
         @JsonUnwrapped DoctorReport doctor,
         @JsonUnwrapped ClusterVersions running,

@@ -1,11 +1,9 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import java.util.Optional;
 
 /** The output of {@code ashlar status}, with the fields of all components in one JSON object. */
-@Internal
 public record VersionedStatusReport(
         @JsonUnwrapped StatusReport status,
         @JsonUnwrapped OutagesReport outages,

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
@@ -18,11 +17,9 @@ import java.util.function.Function;
  * The output of {@code ashlar volume list}: the fields of a {@link VolumesReport}, and the
  * condition, the clients and the last backup of each volume.
  */
-@Internal
 public record VolumeListReport(List<Row> volumes, Optional<String> next) implements Report {
 
     /** One volume. */
-    @Internal
     public record Row(
             @JsonUnwrapped VolumesReport.Volume volume,
             ConditionReport condition,

@@ -1,6 +1,5 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
@@ -223,7 +222,6 @@ public record VolumeReport(
     }
 
     /** Like {@link #of(VolumeView)}, with the URIs that the servers accept. */
-    @Internal
     public static VolumeReport of(VolumeView view, NbdUris uris) {
         VolumeRow volume = view.volume();
         return new VolumeReport(

@@ -3,7 +3,6 @@ package io.ashlar.ops.report;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import java.util.Map;
@@ -13,7 +12,6 @@ import java.util.Map;
  *
  * @param recoverable whether it is deleted, and can be undeleted
  */
-@Internal
 public record VolumeSettingsReport(
         @JsonUnwrapped Report report, @JsonIgnore VolumeSettings settings, boolean recoverable)
         implements Report {

@@ -1,13 +1,11 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.VolumeUsage;
 import java.util.List;
 import java.util.Optional;
 
 /** The space of one volume and of each of its snapshots. */
-@Internal
 public record VolumeSpaceReport(
         SpaceReport.SpaceUser volume, List<SpaceReport.SnapshotSpace> snapshots) implements Report {
 
@@ -16,7 +14,6 @@ public record VolumeSpaceReport(
      *
      * @param space empty if the leader runs an earlier version
      */
-    @Internal
     public record Appended(@JsonUnwrapped Report report, Optional<VolumeSpaceReport> space)
             implements Report {
         @Override

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Holder;
@@ -173,7 +172,6 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
         }
 
         /** Formats the next page, with what the conditions add to the health. */
-        @Internal
         public String text(VolumeListReport page) {
             page.volumes()
                     .forEach(row ->

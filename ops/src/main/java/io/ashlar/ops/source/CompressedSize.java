@@ -1,6 +1,5 @@
 package io.ashlar.ops.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.CompressionSample;
@@ -13,7 +12,6 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /** Estimates the space of an image's data in a compressed volume, from a sample of its blocks. */
-@Internal
 public final class CompressedSize {
 
     /** Twice the sample's standard error, as a share of the plain size. */

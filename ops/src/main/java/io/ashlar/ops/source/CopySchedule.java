@@ -1,6 +1,5 @@
 package io.ashlar.ops.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -11,7 +10,6 @@ import java.util.concurrent.TimeUnit;
  * reads for which clients wait, and only two run at a time, so that their read-ahead fits into the
  * cache. The others take turns with them. Thread-safe.
  */
-@Internal
 public final class CopySchedule {
 
     private static final int CONCURRENT_COPIES = 2;
@@ -58,7 +56,6 @@ public final class CopySchedule {
     }
 
     /** The share of one source. */
-    @Internal
     public final class Share implements AutoCloseable {
         private final Semaphore ownMemory = new Semaphore(MEMORY_BYTES / 4, true);
         private final Semaphore extraRead = new Semaphore(1);

@@ -1,6 +1,5 @@
 package io.ashlar.ops.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -22,7 +21,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** An image as the only, read-only export of an NBD server. Each request has a virtual thread. */
-@Internal
 public final class ImageExport implements VolumeDirectory {
 
     /**

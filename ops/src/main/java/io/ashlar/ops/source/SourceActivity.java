@@ -1,6 +1,5 @@
 package io.ashlar.ops.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
@@ -20,7 +19,6 @@ import java.util.stream.LongStream;
  * Derives a source's progress and its failure from the requests that its runner serves. It does no
  * I/O. Thread-safe.
  */
-@Internal
 public final class SourceActivity {
 
     /** The source counts as failing if none of its requests in flight ends for this long. */

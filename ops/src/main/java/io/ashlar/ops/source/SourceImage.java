@@ -1,6 +1,5 @@
 package io.ashlar.ops.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
@@ -16,11 +15,9 @@ import java.util.Optional;
  * block, and are thread-safe. They throw a {@link StorageException}: {@code CORRUPT} if the
  * requested data is damaged, and another code if the image as a whole cannot be read.
  */
-@Internal
 public interface SourceImage extends AutoCloseable {
 
     /** Consecutive blocks from block {@code first} on. */
-    @Internal
     record Range(long first, Payload blocks) {}
 
     /** Returns the size in bytes. */

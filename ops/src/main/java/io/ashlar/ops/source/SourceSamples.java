@@ -1,6 +1,5 @@
 package io.ashlar.ops.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
@@ -22,7 +21,6 @@ import java.util.UUID;
  * Takes and checks the samples by which a live import recognizes its source. Half of them are
  * spread over the image before the copy begins, and the others are blocks that have been copied.
  */
-@Internal
 public final class SourceSamples {
 
     /** The number of samples in each half. */

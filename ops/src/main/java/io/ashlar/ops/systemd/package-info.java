@@ -3,9 +3,7 @@
  * agent listens on the network and has no privileges, so it asks the package's {@code
  * ashlar-control.socket}.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.systemd;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.tables;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.TableRow;
@@ -17,7 +16,6 @@ import java.util.TreeSet;
  *
  * @param byName the block size in bytes, by volume name
  */
-@Internal
 public record BlockSizes(Map<String, Integer> byName) {
 
     /** Copies the map. */

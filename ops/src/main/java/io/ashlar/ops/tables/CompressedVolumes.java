@@ -1,6 +1,5 @@
 package io.ashlar.ops.tables;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeCompression;
@@ -17,7 +16,6 @@ import java.util.Set;
  *
  * @param ids the volumes' ids, in ascending order
  */
-@Internal
 public record CompressedVolumes(List<Long> ids) {
 
     static final CompressedVolumes NONE = new CompressedVolumes(List.of());

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.crypt.WrappedKey;
@@ -160,7 +159,6 @@ public final class Survey {
     }
 
     /** Writes a description that also lists the server's compressed volumes. */
-    @Internal
     public static void write(Path file, ServerWords words, CompressedVolumes compressed) {
         try {
             DurableFile.replace(

@@ -3,7 +3,6 @@ package io.ashlar.ops.tool;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.io.IOException;
@@ -48,7 +47,6 @@ public final class Tool {
     }
 
     /** A copy whose program reads these bytes, which must fit into a pipe. */
-    @Internal
     public Tool reading(byte[] bytes) {
         return new Tool(program, debianPackage, ends, bytes.clone());
     }

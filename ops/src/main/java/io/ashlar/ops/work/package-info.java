@@ -3,9 +3,7 @@
  * claims. Each caller keeps its own table and decides what is due. This package depends on no other
  * package of this module.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.work;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

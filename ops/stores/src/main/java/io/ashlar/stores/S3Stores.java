@@ -1,6 +1,5 @@
 package io.ashlar.stores;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.BucketSettings;
@@ -69,7 +68,6 @@ public final class S3Stores implements ObjectStores {
         return open(address, new AwsSettings(environment));
     }
 
-    @Internal
     @Override
     public ObjectStore open(URI address, BucketSettings settings) {
         return open(address, AwsSettings.of(settings, environment));

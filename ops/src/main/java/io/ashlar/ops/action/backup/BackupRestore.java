@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -194,7 +193,6 @@ public final class BackupRestore {
      * Restores to a new volume of at least {@code minimumBytes}, which is usable before its data is
      * copied.
      */
-    @Internal
     public void instantly(
             String name, Optional<UUID> job, long minimumBytes, RestoreOptions wanted) {
         new InstantRestore(cluster, store, backups, backup, content.source(), warnings)

@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.backup;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -39,7 +38,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Serves one backup as a read-only NBD export, and holds it meanwhile. */
-@Internal
 public final class BackupServer {
     private final Backups backups;
     private final Backup backup;

@@ -2,9 +2,7 @@
  * The actions that back up and restore a cluster's volumes. The backup store itself is in {@code
  * io.ashlar.ops.backup}.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.action.backup;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,9 +2,7 @@
  * Replaces a volume's content so that the change can be resumed or undone. Every revert, restore
  * and import goes through {@code VolumeRewrite}.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.action.rewrite;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.server;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -20,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Finds the volumes that depend on the devices of a server that is down. */
-@Internal
 public final class LastCopies {
 
     private static final int MAX_NAMED = 10;

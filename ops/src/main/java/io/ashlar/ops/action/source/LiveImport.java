@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -24,7 +23,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Creates a volume that reads from an NBD export while the cluster copies it. */
-@Internal
 public final class LiveImport {
 
     /**
@@ -32,7 +30,6 @@ public final class LiveImport {
      *
      * @param key the key of an encrypted volume
      */
-    @Internal
     public record Target(
             String name,
             VolumeSettings settings,

@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
@@ -23,7 +22,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The backup or NBD export of a {@link SourceRow}, opened by a runner. */
-@Internal
 public final class OpenSource implements AutoCloseable {
 
     private final SourceRow row;

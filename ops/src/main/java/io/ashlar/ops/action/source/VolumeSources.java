@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.source;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -39,7 +38,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Finds, starts, changes and abandons the external sources of volumes. */
-@Internal
 public final class VolumeSources {
 
     /** How long the runners may fail to open a new source. Each of several gets a few seconds. */

@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.volume;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SourceProgress;
@@ -16,7 +15,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The external source of a volume that is to be created. */
-@Internal
 public final class NewSource {
     private final UUID id;
     private final RewriteSource source;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.volume;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.crypt.WrappedKey;
@@ -57,7 +56,6 @@ public final class VolumeCreation {
     }
 
     /** Makes {@link #create} create volumes that read from this source, if there is one. */
-    @Internal
     public VolumeCreation from(Optional<NewSource> wanted) {
         source = wanted;
         return this;

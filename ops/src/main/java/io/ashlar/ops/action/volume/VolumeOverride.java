@@ -1,6 +1,5 @@
 package io.ashlar.ops.action.volume;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -76,7 +75,6 @@ public final class VolumeOverride {
     }
 
     /** Names the replica, if the volume is the primary of one. */
-    @Internal
     public Optional<String> replica() {
         return Optional.ofNullable(view().volume().labels().get(ReplicationRow.LABEL))
                 .flatMap(group ->

@@ -2,9 +2,7 @@
  * The HTTP/1.1 transport of the management API, on Netty. It enforces the limits on size, time and
  * connections, and hands each complete request to a virtual thread. It knows no routes or tokens.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.api.http;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -2,9 +2,7 @@
  * The routes of the management API, one class for each kind of resource, with the records of their
  * JSON bodies. Released routes and fields never change; only add.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.api.resource;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

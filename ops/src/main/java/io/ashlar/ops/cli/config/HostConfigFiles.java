@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli.config;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -125,7 +124,6 @@ public record HostConfigFiles(
     }
 
     /** The path becomes absolute, because the daemons have another working directory. */
-    @Internal
     public static String pathLine(String option, Path path) {
         String value = path.toAbsolutePath().toString();
         if (CHANGED_BY_READING.matcher(value).find()) {

@@ -3,9 +3,7 @@
  * command line, one {@code NAME = VALUE} per line, and picocli's parsers validate both. This
  * package reads and checks such files, and generates the initial ones for a host.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.cli.config;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

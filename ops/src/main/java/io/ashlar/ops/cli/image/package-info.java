@@ -3,9 +3,7 @@
  * NBD export. {@code device export} reads mirrors directly from a device that no server has open,
  * and so works without a cluster.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.cli.image;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

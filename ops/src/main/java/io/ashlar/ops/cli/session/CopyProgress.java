@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli.session;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.ops.action.Progress;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -43,7 +42,6 @@ public final class CopyProgress implements Progress {
     }
 
     /** Like {@link #of}, for a command whose output in scripts must not gain a line. */
-    @Internal
     public static Progress onTerminal(Session session, PrintWriter err) {
         return of(session, Terminal.isErrorTerminal() ? err : new PrintWriter(Writer.nullWriter()));
     }

@@ -4,9 +4,7 @@
  * and prompts for confirmation. If the metadata group cannot answer, its client fails early and
  * reports the reason.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.cli.session;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,9 +3,7 @@
  * first change. Each later step finds out whether it is done, so an interrupted command can be
  * repeated. No step deletes data or replaces a configuration file.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.cli.setup;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

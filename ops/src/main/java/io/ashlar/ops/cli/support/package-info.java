@@ -3,9 +3,7 @@
  * files with known names and commands that print no secrets are read, and all text then passes
  * {@code Redaction}, because a user may have put a secret where it does not belong.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.cli.support;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,9 +3,7 @@
  * the Node object, then fences the volumes, and only then deletes the pods. Every step can be
  * repeated, so several processes may run it at once.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.csi.failover;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.csi.message;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,33 +8,27 @@ import java.util.Optional;
  * Requests and responses of the identity and replication services of csi-addons. Older callers name
  * the volume in field 1.
  */
-@Internal
 public final class ReplicationCalls {
     private ReplicationCalls() {}
 
     /** GetCapabilitiesResponse. */
-    @Internal
     public record AddonCapabilities(@Field(1) List<AddonCapability> capabilities) {}
 
     /** Type 1 is the controller service, or volume replication. */
-    @Internal
     public record AddonCapability(
             @Field(1) Optional<IdentityCalls.Service> service,
             @Field(4) Optional<IdentityCalls.Service> replication) {}
 
     /** ReplicationSource. */
-    @Internal
     public record Source(@Field(1) Optional<Volume.OfVolume> volume) {}
 
     /** The request to enable or disable replication. */
-    @Internal
     public record Switch(
             @Field(1) String id,
             @Field(2) Map<String, String> parameters,
             @Field(5) Optional<Source> source) {}
 
     /** The request to promote, demote or resync. */
-    @Internal
     public record Change(
             @Field(1) String id,
             @Field(2) boolean force,
@@ -43,18 +36,15 @@ public final class ReplicationCalls {
             @Field(6) Optional<Source> source) {}
 
     /** ResyncVolumeResponse. */
-    @Internal
     public record Resynced(@Field(1) boolean ready) {}
 
     /** GetVolumeReplicationInfoRequest. */
-    @Internal
     public record InfoRequest(@Field(1) String id, @Field(4) Optional<Source> source) {}
 
     /**
      * GetVolumeReplicationInfoResponse. The status is 1 for healthy, 2 for degraded, and 3 for an
      * error.
      */
-    @Internal
     public record Info(
             @Field(1) Optional<Snapshot.Time> synced,
             @Field(2) Optional<Snapshot.Time> duration,

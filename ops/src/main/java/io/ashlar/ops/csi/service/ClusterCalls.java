@@ -1,6 +1,5 @@
 package io.ashlar.ops.csi.service;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -42,7 +41,6 @@ public interface ClusterCalls extends MetadataRequests {
     }
 
     /** Returns the connector for the NBD connections of nodes. */
-    @Internal
     default NbdConnector connector() {
         return NbdConnector.preferringPlain(() -> access().tls());
     }

@@ -3,9 +3,7 @@
  * a pod that uses the volume as any other pod would. All state is in Kubernetes objects, so every
  * step can be repeated after a restart.
  */
-@Internal
 @NullMarked
 package io.ashlar.ops.csi.share;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;
