@@ -1,6 +1,5 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.ExtentCut;
@@ -16,7 +15,6 @@ import java.util.function.Function;
  * Keeps a volume's view from growing with its snapshots times its extents. For a client that asks
  * for it, the leader omits the points of older snapshots, and the client reads those that it needs.
  */
-@Internal
 public final class AbridgedViews {
 
     /** The newest snapshots stay complete up to this number of points, which take about 50 KB. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
@@ -443,7 +442,6 @@ public sealed interface Answer {
     }
 
     /** The mirrors that a query has selected. */
-    @Internal
     record Mirrors(List<MirrorId> mirrors) implements Answer {
         /** Copies the list. */
         public Mirrors {
@@ -548,7 +546,6 @@ public sealed interface Answer {
      * @param awaited its out-of-sync mirrors for which writes wait. They may use the headroom
      * @param limitsCatchUp false if the leader runs an earlier release, which lists no such mirrors
      */
-    @Internal
     record Space(
             List<MirrorReservation> reservations,
             Map<VolumeId, Long> flattens,
@@ -596,7 +593,6 @@ public sealed interface Answer {
     }
 
     /** Like {@link Subsystems}, but also with those whose NQN has a publication's number. */
-    @Internal
     record Published(List<PublishedSubsystem> subsystems) implements Answer {
         /** Copies the list. */
         public Published {
@@ -605,7 +601,6 @@ public sealed interface Answer {
     }
 
     /** The paths of each publication of a volume and its snapshots to an NVMe host. */
-    @Internal
     record HostPathList(List<HostPaths> hosts) implements Answer {
         /** Copies the list. */
         public HostPathList {
@@ -621,7 +616,6 @@ public sealed interface Answer {
      * @param unchecked the servers of an earlier version, because of which it is unknown whether
      *     this one has a host's last path
      */
-    @Internal
     record ServerPaths(boolean connecting, List<String> missing, List<ServerId> unchecked)
             implements Answer {
         /** Copies the lists. */
@@ -650,7 +644,6 @@ public sealed interface Answer {
      *     token that has neither a prefix nor a quota
      * @param nowMillis the leader's clock, in ms since 1970
      */
-    @Internal
     record Tokens(List<TokenRow> tokens, List<Quota> usage, long nowMillis) implements Answer {
 
         /** Copies the lists. */
@@ -666,7 +659,6 @@ public sealed interface Answer {
      * @param started for {@code StartOperation}, whether the running attempt is that caller's
      * @param nowMillis the leader's clock, in ms since 1970
      */
-    @Internal
     record Operations(List<OperationRow> operations, boolean started, long nowMillis)
             implements Answer {
 
@@ -682,7 +674,6 @@ public sealed interface Answer {
      * @param finished whether the rewrite with the id in the query has finished
      * @param nowMillis the leader's clock, in ms since 1970
      */
-    @Internal
     record Rewrites(List<RewriteRow> rows, boolean finished, long nowMillis) implements Answer {
         /** Copies the list. */
         public Rewrites {
@@ -697,7 +688,6 @@ public sealed interface Answer {
      * @param volumes a page of the volumes, largest first, without the lists of their snapshots
      * @param next the cursor of the next page; empty after the last
      */
-    @Internal
     record SpaceUsage(
             List<ClassUsage> classes,
             List<PrefixUsage> prefixes,
@@ -713,7 +703,6 @@ public sealed interface Answer {
     }
 
     /** The space of volumes and their snapshots. */
-    @Internal
     record VolumeUsages(List<VolumeUsage> volumes) implements Answer {
         /** Copies the list. */
         public VolumeUsages {
@@ -722,7 +711,6 @@ public sealed interface Answer {
     }
 
     /** The reasons why snapshots are still needed. */
-    @Internal
     record Holds(List<Hold> holds) implements Answer {
         /** Copies the list. */
         public Holds {
@@ -731,7 +719,6 @@ public sealed interface Answer {
     }
 
     /** The health of those of the requested volumes that exist. */
-    @Internal
     record Conditions(List<VolumeCondition> conditions) implements Answer {
         /** Copies the list. */
         public Conditions {
@@ -744,7 +731,6 @@ public sealed interface Answer {
      *
      * @param unwritable those that are available, but whose writes wait or fail
      */
-    @Internal
     record Outages(int unavailable, int unwritable) implements Answer {}
 
     /**
@@ -752,7 +738,6 @@ public sealed interface Answer {
      *
      * @param jobs their schedules, if a runner has asked
      */
-    @Internal
     record Drills(List<DrillRow> drills, List<JobRow> jobs) implements Answer {
         /** Copies the lists. */
         public Drills {
@@ -767,7 +752,6 @@ public sealed interface Answer {
      * @param volumes the volumes that match, if the query asked for them
      * @param applying whether the leader has yet to apply a change of selectors or labels
      */
-    @Internal
     record Selectors(List<SelectorStatus> selectors, List<SelectedVolume> volumes, boolean applying)
             implements Answer {
         /** Copies the lists. */
@@ -778,7 +762,6 @@ public sealed interface Answer {
     }
 
     /** The problems of a volume's schedules. */
-    @Internal
     record ScheduleProblems(List<Problem> problems) implements Answer {
         /** Copies the list. */
         public ScheduleProblems {
@@ -787,7 +770,6 @@ public sealed interface Answer {
     }
 
     /** The schedules of one volume. */
-    @Internal
     record AppliedSchedules(List<AppliedSchedule> schedules) implements Answer {
         /** Copies the list. */
         public AppliedSchedules {
@@ -796,7 +778,6 @@ public sealed interface Answer {
     }
 
     /** The locations of backup stores. */
-    @Internal
     record Stores(List<String> locations) implements Answer {
         /** Copies the list. */
         public Stores {
@@ -805,7 +786,6 @@ public sealed interface Answer {
     }
 
     /** The calendars of the schedules that have one. */
-    @Internal
     record Calendars(Map<Long, ScheduleCalendar> bySchedule) implements Answer {
         /** Copies the map. */
         public Calendars {
@@ -818,7 +798,6 @@ public sealed interface Answer {
      *
      * @param complete whether every live server has reported its clients to this leader
      */
-    @Internal
     record Clients(List<AttachedClient> clients, boolean complete) implements Answer {
         /** Copies the list. */
         public Clients {
@@ -833,7 +812,6 @@ public sealed interface Answer {
      *     able to receive one
      * @param addresses those of that heartbeat; none if this leader has no recent one
      */
-    @Internal
     record NodeState(long silentMillis, List<String> addresses) implements Answer {
         /** Copies the list. */
         public NodeState {
@@ -842,11 +820,9 @@ public sealed interface Answer {
     }
 
     /** What coordinators should do without. */
-    @Internal
     record Avoidance(Avoided avoided) implements Answer {}
 
     /** The receivers of notifications, by name and without their secrets. */
-    @Internal
     record Receivers(List<ReceiverRow> rows) implements Answer {
         /** Copies the list. */
         public Receivers {
@@ -855,7 +831,6 @@ public sealed interface Answer {
     }
 
     /** Registered backup stores, by name. */
-    @Internal
     record NamedStores(List<StoreRow> rows) implements Answer {
         /** Copies the list. */
         public NamedStores {
@@ -864,7 +839,6 @@ public sealed interface Answer {
     }
 
     /** A page of snapshots, which may be short. {@code next} is empty on the last one. */
-    @Internal
     record FoundSnapshots(List<FoundSnapshot> snapshots, String next) implements Answer {
         /** Copies the list. */
         public FoundSnapshots {
@@ -873,7 +847,6 @@ public sealed interface Answer {
     }
 
     /** The contents of those volumes that exist. */
-    @Internal
     record Contents(List<VolumeContent> volumes) implements Answer {
         /** Copies the list. */
         public Contents {
@@ -885,7 +858,6 @@ public sealed interface Answer {
      * The compressed volumes among those in a query, and the rows of settings of all of them.
      * {@code changes} differs once any volume's setting has changed.
      */
-    @Internal
     record CompressedVolumes(long changes, List<VolumeId> volumes, List<SettingsRow> rows)
             implements Answer {
         /** Copies the lists. */
@@ -896,7 +868,6 @@ public sealed interface Answer {
     }
 
     /** A page of replication groups. {@code next} is empty on the last one. */
-    @Internal
     record Replications(
             List<ReplicationView> groups, String next, ClusterId cluster, long nowMillis)
             implements Answer {
@@ -907,7 +878,6 @@ public sealed interface Answer {
     }
 
     /** All remotes. The runner of each is 0 unless it is alive. */
-    @Internal
     record Remotes(List<RemoteRow> rows) implements Answer {
         /** Copies the list. */
         public Remotes {
@@ -916,7 +886,6 @@ public sealed interface Answer {
     }
 
     /** A page of the volumes that can be undeleted. {@code next} is empty on the last one. */
-    @Internal
     record DeletedVolumes(List<RecoverableVolume> volumes, String next) implements Answer {
         /** Copies the list. */
         public DeletedVolumes {
@@ -925,7 +894,6 @@ public sealed interface Answer {
     }
 
     /** The cluster's settings for deletion. */
-    @Internal
     record Deletion(DeletionSettings settings) implements Answer {}
 
     /**
@@ -935,7 +903,6 @@ public sealed interface Answer {
      * @param schedules the id of each schedule in {@code own}; 0 if a selector manages it, or it
      *     has other volumes too
      */
-    @Internal
     record ComparedSettings(GroupSettings own, List<Long> schedules, GroupSettings peer)
             implements Answer {
         /** Copies the list. */
@@ -948,7 +915,6 @@ public sealed interface Answer {
      * A page of NVMe hosts' keys, the first host of the next page, and how often the table has
      * changed.
      */
-    @Internal
     record HostKeyList(List<HostKeyRow> rows, Optional<String> next, long changes)
             implements Answer {
         /** Copies the list. */
@@ -958,7 +924,6 @@ public sealed interface Answer {
     }
 
     /** The identity that a volume has adopted; empty if it has its own. */
-    @Internal
     record Identity(Optional<DiskIdentity> adopted) implements Answer {}
 
     /**
@@ -966,7 +931,6 @@ public sealed interface Answer {
      *
      * @param list empty if the cluster does not use the built-in authority
      */
-    @Internal
     record Machines(Optional<MachineList> list, List<JoinTokenRow> tokens, long nowMillis)
             implements Answer {
         /** The error of a request that needs the list. */
@@ -975,7 +939,6 @@ public sealed interface Answer {
     }
 
     /** External sources, by the id of their volume. Their rows have the runners' secret tokens. */
-    @Internal
     record Sources(List<SourceStatus> sources) implements Answer {
         /** Copies the list. */
         public Sources {

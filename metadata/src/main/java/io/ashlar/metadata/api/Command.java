@@ -1,6 +1,5 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
@@ -166,7 +165,6 @@ public sealed interface Command {
      * Like {@link PublishVolume} for an NVMe host, and sets whether the host must authenticate. An
      * existing publication is changed, and keeps its subsystem NQN.
      */
-    @Internal
     record PublishToHost(
             String volume,
             String host,
@@ -341,7 +339,6 @@ public sealed interface Command {
         /**
          * Returns the command for this schedule with restore drills at this interval, or without.
          */
-        @Internal
         public Command withDrills(Optional<Period> every) {
             return every.<Command>map(period ->
                             new SetDrilledJob(volumes, recurrence, task, atMillis, period))
@@ -544,7 +541,6 @@ public sealed interface Command {
      *
      * @param process the registered process of the server that has the mirror
      */
-    @Internal
     record RelistMirror(Holder process, UnlistedMirror mirror) implements Command {}
 
     /** Records that a device has failed, or is online again. */
@@ -651,14 +647,12 @@ public sealed interface Command {
      * An override that also accepts a mirror which lacks blocks altogether. They read as zeros, or
      * from the parent of a clone. A mirror that does not exist is created empty.
      */
-    @Internal
     record OverrideWithZeros(OverrideInSync override) implements Command {}
 
     /**
      * An override that loses no flushed write. It is refused unless its mirror is in sync, and
      * every mirror that it keeps has been checked for a rollback.
      */
-    @Internal
     record ResumeInSync(OverrideInSync override) implements Command {}
 
     /** Internal to the leader: ends a server's session. */
@@ -680,7 +674,6 @@ public sealed interface Command {
     record DrainServer(ServerId server, boolean draining) implements Command {}
 
     /** Starts to drain a server, even if it has the last path of an NVMe host. */
-    @Internal
     record ForceDrainServer(ServerId server) implements Command {}
 
     /**
@@ -706,7 +699,6 @@ public sealed interface Command {
     record RemoveServer(ServerId server) implements Command {}
 
     /** Like {@link RemoveServer}, even if the server had the last path of an NVMe host. */
-    @Internal
     record ForceRemoveServer(ServerId server) implements Command {}
 
     /** Removes a failed device. Refused while it has mirrors. */
@@ -781,7 +773,6 @@ public sealed interface Command {
      * @param force whether to free the old name and all former names instead. This is refused while
      *     NBD clients or a backup job may be using the volume
      */
-    @Internal
     record RenameVolume(String name, String newName, boolean force) implements Command {}
 
     /**
@@ -789,7 +780,6 @@ public sealed interface Command {
      *
      * @param remove the keys to remove, which need not exist
      */
-    @Internal
     record SetLabels(String volume, Map<String, String> set, Set<String> remove)
             implements Command {
 
@@ -807,7 +797,6 @@ public sealed interface Command {
      * @param hash the SHA-256 of the secret, in lower-case hex
      * @param lifetime the time until it expires, at most 3,650 days
      */
-    @Internal
     record CreateToken(
             String name, String hash, Role role, String prefix, Quota quota, Duration lifetime)
             implements Command {}
@@ -816,11 +805,9 @@ public sealed interface Command {
      * Creates an API token that also limits what its volumes store. Answered like {@link
      * CreateToken}.
      */
-    @Internal
     record CreateLimitedToken(CreateToken token, StorageQuota storage) implements Command {}
 
     /** Removes an API token, with its receipts and operations. */
-    @Internal
     record RevokeToken(String name) implements Command {}
 
     /**
@@ -833,7 +820,6 @@ public sealed interface Command {
      *     is ignored for {@link StartOperation}, whose id serves that purpose
      * @param attempt if present, the answer is {@code FENCED} unless that attempt is running
      */
-    @Internal
     record OnBehalf(
             long token,
             Optional<RequestKey> key,
@@ -846,7 +832,6 @@ public sealed interface Command {
      *
      * @param text one line of at most 500 characters that says what the token did
      */
-    @Internal
     record RecordRequest(String volume, String text) implements Command {}
 
     /**
@@ -857,7 +842,6 @@ public sealed interface Command {
      * @param starter a random id, the same only when the command is sent again after a lost reply
      * @param createsVolume whether the operation creates its volume if none has the name
      */
-    @Internal
     record StartOperation(
             UUID id,
             long fingerprint,
@@ -876,7 +860,6 @@ public sealed interface Command {
      * Reports the progress or the end of an operation. Refused with {@code FENCED} if that attempt
      * is not running, unless it has already ended in this state.
      */
-    @Internal
     record UpdateOperation(
             OperationAttempt attempt,
             OperationRow.State state,
@@ -894,7 +877,6 @@ public sealed interface Command {
      *     it together with any unfinished rewrite
      * @param force whether to take over from an attempt that still runs, or from an imported row
      */
-    @Internal
     record StartRewrite(RewriteRow row, long publicationChanges, boolean force)
             implements Command {}
 
@@ -905,7 +887,6 @@ public sealed interface Command {
      * @param required for each extent, the bytes that the devices must have room for; empty for no
      *     check. The answer is {@code NO_SPACE} if they do not
      */
-    @Internal
     record UpdateRewrite(
             VolumeId volume, UUID attempt, RewriteProgress progress, List<Long> required)
             implements Command {
@@ -916,7 +897,6 @@ public sealed interface Command {
     }
 
     /** Ends a rewrite. Refused with {@code FENCED} if this is not its current attempt. */
-    @Internal
     record EndRewrite(VolumeId volume, UUID attempt, RewriteRow.End end) implements Command {}
 
     /**
@@ -925,15 +905,12 @@ public sealed interface Command {
      * @param renewal whether this is a heartbeat, which is refused with {@code NOT_FOUND} if the
      *     hold was released
      */
-    @Internal
     record HoldSnapshot(HoldRow row, boolean renewal) implements Command {}
 
     /** Releases a hold. Succeeds if it does not exist. */
-    @Internal
     record ReleaseHold(UUID id) implements Command {}
 
     /** States which certificates a daemon uses now. Only those that expire soon are recorded. */
-    @Internal
     record ReportCertificates(DaemonName daemon, List<CertificateExpiry> certificates)
             implements Command {
         /** Copies the list. */
@@ -946,7 +923,6 @@ public sealed interface Command {
      * Like {@link SetJob}, for a backup schedule with periodic restore drills. A plain {@code
      * SetJob} turns them off.
      */
-    @Internal
     record SetDrilledJob(
             List<String> volumes,
             Recurrence recurrence,
@@ -971,13 +947,11 @@ public sealed interface Command {
      * @param epoch the drills' epoch as the caller last read it, or 0 if there was none. A drill
      *     that has started since then satisfies the request
      */
-    @Internal
     record RequestDrill(long job, long epoch) implements Command {}
 
     /**
      * A runner claims the next drill of a schedule. Refused with {@code CONFLICT} if another has.
      */
-    @Internal
     record StartDrill(DrillRun run) implements Command {}
 
     /**
@@ -989,7 +963,6 @@ public sealed interface Command {
      * @param source the volume that was backed up
      * @param bytesByExtent the bytes that the restore writes to each of the source's extents
      */
-    @Internal
     record CreateDrillVolume(
             DrillRun run, UUID request, VolumeId source, long sizeBytes, List<Long> bytesByExtent)
             implements Command {
@@ -1000,7 +973,6 @@ public sealed interface Command {
     }
 
     /** Deletes the temporary volume of a drill, if it is this one. */
-    @Internal
     record DeleteDrillVolume(DrillRun run, VolumeId volume) implements Command {}
 
     /**
@@ -1009,14 +981,12 @@ public sealed interface Command {
      * @param failure the error message; empty if the drill has succeeded
      * @param damaged whether the cause is a damaged or missing backup
      */
-    @Internal
     record EndDrill(DrillRun run, String failure, boolean damaged) implements Command {}
 
     /**
      * Creates a selector, or changes the one with the same labels and purpose. The leader then
      * applies it to the volumes.
      */
-    @Internal
     record SetSelector(Map<String, String> labels, ScheduleSettings settings) implements Command {
         /** Copies the labels. */
         public SetSelector {
@@ -1025,11 +995,9 @@ public sealed interface Command {
     }
 
     /** Removes a selector. Snapshots and backups stay. Succeeds if it does not exist. */
-    @Internal
     record RemoveSelector(long id) implements Command {}
 
     /** Like {@link SetSchedule} or {@link SetJob}, for a schedule with a time zone or a weekday. */
-    @Internal
     record SetCalendarSchedule(List<String> volumes, ScheduleSettings settings, long atMillis)
             implements Command {
         /** Copies the list. */
@@ -1044,7 +1012,6 @@ public sealed interface Command {
     }
 
     /** Returns the oldest kind of command that sets a schedule with these settings. */
-    @Internal
     static Command setSchedule(List<String> volumes, ScheduleSettings settings, long atMillis) {
         if (settings.calendar().isPresent()) {
             return new SetCalendarSchedule(volumes, settings, atMillis);
@@ -1060,48 +1027,39 @@ public sealed interface Command {
     }
 
     /** Registers a backup store, or replaces the settings of one with the same location and key. */
-    @Internal
     record SetStore(StoreRow row) implements Command {}
 
     /** Removes a registered store, provided that it has this key and is not in use. */
-    @Internal
     record RemoveStore(String name, String keyId) implements Command {}
 
     /** Adds a receiver of notifications. Repeating it with the same id changes nothing. */
-    @Internal
     record AddReceiver(ReceiverRow row) implements Command {}
 
     /** Removes a receiver, if it exists with this id. */
-    @Internal
     record RemoveReceiver(String name, UUID id) implements Command {}
 
     /** Asks the leader to send a test message to a receiver. */
-    @Internal
     record TestReceiver(String name, UUID id) implements Command {}
 
     /** Records what the leader has sent to a receiver. */
-    @Internal
     record RecordDelivery(String name, UUID id, Delivery delivery) implements Command {}
 
     /**
      * Updates the derived schedules of the next volumes that may need it. The leader repeats this
      * until none is left.
      */
-    @Internal
     record ApplySelectors() implements Command {}
 
     /**
      * Asks the process of a running operation to stop it. It changes nothing in any other state.
      * Answered with {@code Done}.
      */
-    @Internal
     record CancelOperation(UUID id) implements Command {}
 
     /**
      * Keeps tokens other than those of administrators from changing or removing a backup schedule.
      * Answered with {@code Done}.
      */
-    @Internal
     record ProtectJob(long job) implements Command {}
 
     /**
@@ -1109,7 +1067,6 @@ public sealed interface Command {
      * that command's answer. Otherwise the answer is {@code CONFLICT}. A command's own refusal, and
      * the answer to a repeated idempotency key, take precedence.
      */
-    @Internal
     record IfMatch(String volume, List<String> tags, Command command) implements Command {
         /** Copies the list. */
         public IfMatch {
@@ -1121,7 +1078,6 @@ public sealed interface Command {
      * Changes the labels of a snapshot of the volume that {@code change} names. Answered with
      * {@code Done}.
      */
-    @Internal
     record LabelSnapshot(String snapshot, SetLabels change) implements Command {}
 
     /**
@@ -1129,24 +1085,20 @@ public sealed interface Command {
      *
      * @param setsAuthentication whether it also acts like {@link PublishToHost}
      */
-    @Internal
     record PublishOnly(
             PublishVolume publication, boolean setsAuthentication, boolean requireAuthentication)
             implements Command {}
 
     /** Adds a remote, or replaces its settings. Answered with {@code Done}. */
-    @Internal
     record SetRemote(String name, RemoteSettings settings) implements Command {}
 
     /** Removes a remote from which no group is replicated. Answered with {@code Done}. */
-    @Internal
     record RemoveRemote(String name) implements Command {}
 
     /**
      * A runner takes a remote that has no live runner, or reports on its own. Answered with {@code
      * Done}.
      */
-    @Internal
     record ReportRemote(String name, long runner, String cluster, String failure)
             implements Command {}
 
@@ -1154,7 +1106,6 @@ public sealed interface Command {
      * Creates a replication group: a primary, or a replica of unused volumes. Answered with {@code
      * Done}.
      */
-    @Internal
     record CreateReplication(
             String name,
             UUID id,
@@ -1170,29 +1121,24 @@ public sealed interface Command {
     }
 
     /** Changes the settings of a replication group. Answered with {@code Done}. */
-    @Internal
     record ConfigureReplication(String name, ReplicationSettings settings) implements Command {}
 
     /**
      * Deletes a replication group. A replica goes only with its volumes. Answered with {@code
      * Done}.
      */
-    @Internal
     record DeleteReplication(String name, boolean volumes) implements Command {}
 
     /** Changes the role of a replication group. Answered with {@code Done}. */
-    @Internal
     record ChangeRole(String name, RoleChange change) implements Command {}
 
     /** Serves a request from the other cluster of a group. Answered with {@code Done}. */
-    @Internal
     record ServePeer(String name, String remote, PeerCall call) implements Command {}
 
     /**
      * Stores a runner's transition, unless the state has changed since {@code step}. Answered with
      * {@code Done}.
      */
-    @Internal
     record AdvanceReplication(
             String name, UUID id, long step, ReplicationState state, ReplicationStatus status)
             implements Command {}
@@ -1201,11 +1147,9 @@ public sealed interface Command {
      * A coordinator has ended its epoch of a replicated volume at this sum of sequence numbers.
      * Answered with {@code Done}.
      */
-    @Internal
     record RecordIdle(VolumeId volume, long epoch, long seqs) implements Command {}
 
     /** Deletes a volume without keeping it for the undelete period. Answered with {@code Done}. */
-    @Internal
     record DeletePermanently(DeleteVolume deletion) implements Command {}
 
     /**
@@ -1213,7 +1157,6 @@ public sealed interface Command {
      *
      * @param name its name from now on; empty for the one that it had
      */
-    @Internal
     record UndeleteVolume(VolumeId volume, String name) implements Command {}
 
     /**
@@ -1223,7 +1166,6 @@ public sealed interface Command {
      * @param deletedMillis the time that its deletion must have; 0 for any
      * @param reason completes "was purged" in the cluster event; empty if a user has asked
      */
-    @Internal
     record PurgeVolume(VolumeId volume, long deletedMillis, String reason) implements Command {}
 
     /**
@@ -1232,16 +1174,13 @@ public sealed interface Command {
      *
      * @param settings the values by the key of their {@code VolumeSetting}
      */
-    @Internal
     record ChangeSettings(String volume, Map<String, String> settings) implements Command {}
 
     /** Creates a volume with settings that its row cannot hold. Answered with {@code Volume}. */
-    @Internal
     record CreateWithSettings(CreateVolume creation, Map<String, String> settings)
             implements Command {}
 
     /** The same for a clone. The settings replace those that it would inherit. */
-    @Internal
     record CloneWithSettings(CloneSnapshot creation, Map<String, String> settings)
             implements Command {}
 
@@ -1251,7 +1190,6 @@ public sealed interface Command {
      *
      * @param device the device that lacks space, for display
      */
-    @Internal
     record DropPoints(String name, List<Long> points, String device) implements Command {
         /** Copies the list. */
         public DropPoints {
@@ -1260,13 +1198,11 @@ public sealed interface Command {
     }
 
     /** Replaces the cluster's settings for deletion. Answered with {@code Done}. */
-    @Internal
     record ConfigureDeletion(DeletionSettings settings) implements Command {}
 
     /**
      * Appends volumes to a replication group at its primary. Those that it has already are skipped.
      */
-    @Internal
     record AddToReplication(String name, List<String> volumes, UUID request) implements Command {
         /** Copies the list. */
         public AddToReplication {
@@ -1278,7 +1214,6 @@ public sealed interface Command {
      * A runner gives a replica the volumes of its primary: the first {@code kept} stay, and these
      * new ones follow.
      */
-    @Internal
     record MatchVolumes(
             String name, UUID id, long step, int kept, List<String> volumes, List<UUID> additions)
             implements Command {
@@ -1290,19 +1225,15 @@ public sealed interface Command {
     }
 
     /** A replica tells the primary how often it asks for a point. */
-    @Internal
     record ReportPeriod(String name, UUID id, String remote, Period every) implements Command {}
 
     /** A replica's runner records the settings of the primary's volumes. */
-    @Internal
     record RecordPeerSettings(String name, UUID id, GroupSettings settings) implements Command {}
 
     /** Gives an NVMe host a key, unless it has one with this prefix. */
-    @Internal
     record CreateHostKey(String host, String prefix, String sealed) implements Command {}
 
     /** Gives an NVMe host a second key, unless it has two. */
-    @Internal
     record RotateHostKey(String host, String sealed) implements Command {}
 
     /**
@@ -1310,7 +1241,6 @@ public sealed interface Command {
      *
      * @param force whether to do so although the host may lose paths
      */
-    @Internal
     record ConfirmHostKey(String host, String sealed, boolean force) implements Command {}
 
     /**
@@ -1318,11 +1248,9 @@ public sealed interface Command {
      *
      * @param force whether to do so although volumes are published to it
      */
-    @Internal
     record RemoveHostKey(String host, boolean force) implements Command {}
 
     /** Makes a volume show NVMe hosts the identity of the volume that it replaces. */
-    @Internal
     record AdoptIdentity(IdentityRow row) implements Command {}
 
     /**
@@ -1330,7 +1258,6 @@ public sealed interface Command {
      * command, even an empty one, the process promises to sync an extent's first change after a
      * takeover or a report before it acknowledges one.
      */
-    @Internal
     record RecordIdleExtents(Holder process, List<ExtentFlush> extents) implements Command {
         /** Copies the list. */
         public RecordIdleExtents {
@@ -1342,16 +1269,13 @@ public sealed interface Command {
      * Stores a member's copy of the list of machines, if the tables have none or an older one. Like
      * the other changes of the list, it is answered with {@link Answer.Done}.
      */
-    @Internal
     record RestoreMachines(MachineList list) implements Command {}
 
     /** Creates a join token. */
-    @Internal
     record CreateJoinToken(String hash, Machine.Role role, List<String> volumes, Duration validity)
             implements Command {}
 
     /** Deletes an unused join token. */
-    @Internal
     record RevokeJoinToken(String id) implements Command {}
 
     /**
@@ -1359,20 +1283,16 @@ public sealed interface Command {
      *
      * @param replaces the name of a dead member to remove at the same time
      */
-    @Internal
     record EnrolMachine(String hash, Machine machine, Optional<String> replaces)
             implements Command {}
 
     /** Sets the patterns of the volumes that a host may use. */
-    @Internal
     record SetHostVolumes(String name, List<String> volumes) implements Command {}
 
     /** Removes a machine from the list, which revokes its certificates. */
-    @Internal
     record RemoveMachine(String name) implements Command {}
 
     /** Removes the ids of requests that are too old to be repeated. The leader sends it. */
-    @Internal
     record ExpireRequests(List<UUID> requests) implements Command {
         /** Copies the list. */
         public ExpireRequests {
@@ -1386,7 +1306,6 @@ public sealed interface Command {
      *
      * @param creation a {@link CreateVolume} or a {@link CreateWithSettings}
      */
-    @Internal
     record CreateFromSource(
             Command creation,
             UUID id,
@@ -1405,25 +1324,20 @@ public sealed interface Command {
     /**
      * Gives a source to a runner, if its row still has this version. Answered with {@code Done}.
      */
-    @Internal
     record ClaimSource(VolumeId volume, long version, SourceRow.Claim claim) implements Command {}
 
     /** Records the report of the runner with this claim. Answered with {@code Done}. */
-    @Internal
     record ReportSource(VolumeId volume, SourceRow.Claim claim, SourceProgress progress)
             implements Command {}
 
     /**
      * Changes where a source is read, or whether damage becomes zeros. Answered with {@code Done}.
      */
-    @Internal
     record ChangeSource(VolumeId volume, RewriteSource source) implements Command {}
 
     /** Makes the data that a volume has not copied read as zeros. Answered with {@code Done}. */
-    @Internal
     record AbandonSource(VolumeId volume) implements Command {}
 
     /** Removes the row of a source that its volume no longer needs. Answered with {@code Done}. */
-    @Internal
     record RemoveSource(VolumeId volume) implements Command {}
 }

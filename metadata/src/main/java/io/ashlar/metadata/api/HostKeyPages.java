@@ -1,13 +1,11 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.HostKeyRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads the table of NVMe hosts' keys. */
-@Internal
 public record HostKeyPages(MetadataClient metadata) {
 
     /** Returns all rows, sorted by NQN, with the count of changes before the first page. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.ReceiverRow;
 import java.util.List;
 
@@ -8,7 +7,6 @@ import java.util.List;
  * A metadata peer as the other parts of its process see it. It answers from its own tables, so it
  * needs no quorum, and its answers may be outdated. Thread-safe.
  */
-@Internal
 public interface LocalPeer {
 
     /** Whether this peer is the leader. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
@@ -75,7 +74,6 @@ public sealed interface Query {
      * Reads a snapshot with all its points, if it exists. Answered with {@code Snapshots}, or by an
      * earlier release with {@code Volume}.
      */
-    @Internal
     record ReadSnapshot(VolumeId volume, SnapshotId snapshot) implements Query {}
 
     /**
@@ -185,11 +183,9 @@ public sealed interface Query {
     record ListInSyncMirrors(DeviceId device, long after) implements Query {}
 
     /** Lists the mirrors on a server whose extents have no reachable in-sync mirror. */
-    @Internal
     record ListOverrideCandidates(ServerId server) implements Query {}
 
     /** Selects the unlisted mirrors that a recovery may need, so that they must not be deleted. */
-    @Internal
     record SelectNeededMirrors(List<UnlistedMirror> mirrors) implements Query {
         /** Copies the list. */
         public SelectNeededMirrors {
@@ -215,7 +211,6 @@ public sealed interface Query {
      * Lists the volumes whose leases this server's current process holds, but whose takeovers are
      * not recorded. Either the takeover is in progress, or the process does not know of the grant.
      */
-    @Internal
     record ListUnusedLeases(ServerId server) implements Query {}
 
     /**
@@ -289,7 +284,6 @@ public sealed interface Query {
     record ShowMaintenance(ServerId server) implements Query {}
 
     /** Asks what space is reserved on a server and granted to it. Answered with {@code Space}. */
-    @Internal
     record ShowSpace(ServerId server) implements Query {}
 
     /**
@@ -300,7 +294,6 @@ public sealed interface Query {
      * @param number counts the reports; 0 discards the earlier ones
      * @param listed the devices of which the reports so far include every mirror that is not empty
      */
-    @Internal
     record ReportSizes(
             ServerId server,
             long nonce,
@@ -324,7 +317,6 @@ public sealed interface Query {
      * @param after the previous answer's {@code next}; empty for the first page
      * @param limit the maximum number of volumes, at most {@link #MAX_VOLUMES}
      */
-    @Internal
     record ShowUsage(String prefix, String deviceClass, String after, int limit) implements Query {
         /** The maximum number of volumes in an answer. */
         public static final int MAX_VOLUMES = 1000;
@@ -336,7 +328,6 @@ public sealed interface Query {
      *
      * @param volumes at most {@link #MAX_VOLUMES}
      */
-    @Internal
     record ShowVolumeUsage(List<VolumeId> volumes) implements Query {
         /** The maximum number of volumes in a query. */
         public static final int MAX_VOLUMES = 32;
@@ -357,7 +348,6 @@ public sealed interface Query {
      * Lists everything that is published to an NVMe host. Answered with {@code Published}, or by an
      * earlier release with {@code Subsystems}.
      */
-    @Internal
     record ListPublished(String hostNqn) implements Query {}
 
     /**
@@ -367,7 +357,6 @@ public sealed interface Query {
      * @param number counts the reports; 0 discards the earlier ones
      * @param complete whether the reports so far include all of the server's connections
      */
-    @Internal
     record ReportPaths(
             ServerId server,
             long nonce,
@@ -387,17 +376,14 @@ public sealed interface Query {
      * Lists the paths of the NVMe hosts of a volume and its snapshots. Answered with {@code
      * HostPathList}.
      */
-    @Internal
     record ListHostPaths(VolumeId volume) implements Query {}
 
     /**
      * Asks whether the NVMe hosts have connected to a server. Answered with {@code ServerPaths}.
      */
-    @Internal
     record ShowServerPaths(ServerId server) implements Query {}
 
     /** Lists all API tokens, including expired ones. Answered with {@code Tokens}. */
-    @Internal
     record ListTokens() implements Query {}
 
     /**
@@ -407,7 +393,6 @@ public sealed interface Query {
      * @param id the only operation to list
      * @param token the id of the token whose operations to list; 0 for all tokens
      */
-    @Internal
     record ListOperations(Optional<UUID> id, long token) implements Query {
 
         /** Lists the operations of all tokens. */
@@ -422,7 +407,6 @@ public sealed interface Query {
      * @param volume the only volume to consider
      * @param id a rewrite of that volume, of which the answer tells whether it has finished
      */
-    @Internal
     record ListRewrites(Optional<VolumeId> volume, Optional<UUID> id) implements Query {}
 
     /**
@@ -430,14 +414,12 @@ public sealed interface Query {
      *
      * @param volume the only volume to consider
      */
-    @Internal
     record ListHolds(Optional<VolumeId> volume) implements Query {}
 
     /**
      * Asks for the leader's feature level. The answer is {@link Answer.Abilities}. The first
      * release rejects the query with {@code WRONG_VERSION}.
      */
-    @Internal
     record ShowFeatureLevel() implements Query {}
 
     /**
@@ -446,7 +428,6 @@ public sealed interface Query {
      *
      * @param level the metadata feature level of the caller's version
      */
-    @Internal
     record ShowConditions(List<VolumeId> volumes, int level) implements Query {
         /** Asks for all kinds of faults that this version has. */
         public ShowConditions(List<VolumeId> volumes) {
@@ -460,7 +441,6 @@ public sealed interface Query {
     }
 
     /** Asks how many volumes cannot be read or written. The answer is {@link Answer.Outages}. */
-    @Internal
     record CountOutages() implements Query {}
 
     /**
@@ -468,7 +448,6 @@ public sealed interface Query {
      *
      * @param jobs the ids of the schedules; empty for all
      */
-    @Internal
     record ListDrills(List<Long> jobs) implements Query {
         /** Copies the list. */
         public ListDrills {
@@ -480,7 +459,6 @@ public sealed interface Query {
      * Asks for the drill that a runner is running, or else for one that it may claim. The answer is
      * {@link Answer.Drills}, with at most one drill and its schedule.
      */
-    @Internal
     record NextDrill(long runner) implements Query {}
 
     /**
@@ -488,29 +466,24 @@ public sealed interface Query {
      *
      * @param assignments whether to list their volumes too
      */
-    @Internal
     record ListSelectors(boolean assignments) implements Query {}
 
     /**
      * Asks for the problems of one volume's schedules, including those that the status reports only
      * for a whole selector. The answer is {@link Answer.ScheduleProblems}.
      */
-    @Internal
     record ListScheduleProblems(String volume) implements Query {}
 
     /**
      * Lists the stores to which an administrator's schedules back up the volume of this name. The
      * answer is {@link Answer.Stores}.
      */
-    @Internal
     record ListProtectedStores(String volume) implements Query {}
 
     /** Lists the registered stores, without secrets. The answer is {@link Answer.NamedStores}. */
-    @Internal
     record ListStores() implements Query {}
 
     /** Tells the leader all clients of a server, for {@link ListClients}. */
-    @Internal
     record ReportClients(ServerId server, long nonce, List<AttachedClient> clients)
             implements Query {
         /** Copies the list. */
@@ -520,7 +493,6 @@ public sealed interface Query {
     }
 
     /** Lists the clients of these volumes. The answer is {@link Answer.Clients}. */
-    @Internal
     record ListClients(List<VolumeId> volumes) implements Query {
         /** Copies the list. */
         public ListClients {
@@ -533,7 +505,6 @@ public sealed interface Query {
      *
      * @param addresses the IP addresses of the node's interfaces
      */
-    @Internal
     record NodeHeartbeat(String node, List<String> addresses) implements Query {
         /** Copies the list. */
         public NodeHeartbeat {
@@ -546,7 +517,6 @@ public sealed interface Query {
      *
      * @param volumes volumes that only this node uses, so that their writes count as heartbeats
      */
-    @Internal
     record ShowNode(String node, List<String> volumes) implements Query {
         /** Copies the list. */
         public ShowNode {
@@ -560,7 +530,6 @@ public sealed interface Query {
      *
      * @param reporter a random number that identifies the process
      */
-    @Internal
     record ReportProblems(long reporter, List<Problem> problems) implements Query {
         /** Copies the list. */
         public ReportProblems {
@@ -569,24 +538,20 @@ public sealed interface Query {
     }
 
     /** Asks which servers and devices to avoid. The answer is {@link Answer.Avoidance}. */
-    @Internal
     record ShowAvoided() implements Query {}
 
     /** Lists the receivers of notifications. The answer is {@link Answer.Receivers}. */
-    @Internal
     record ListReceivers() implements Query {}
 
     /**
      * Reads a store with its sealed secrets. The answer is {@link Answer.NamedStores}, with one row
      * or none.
      */
-    @Internal
     record ReadStore(String name) implements Query {}
 
     /**
      * Reads the calendars of the schedules with these ids. The answer is {@link Answer.Calendars}.
      */
-    @Internal
     record ListCalendars(List<Long> schedules) implements Query {
         /** Copies the list. */
         public ListCalendars {
@@ -595,20 +560,17 @@ public sealed interface Query {
     }
 
     /** Lists the schedules of one volume. The answer is {@link Answer.AppliedSchedules}. */
-    @Internal
     record ListAppliedSchedules(VolumeId volume) implements Query {}
 
     /**
      * Reads the important cluster events that {@link ReadNews} no longer returns. The answer is
      * {@link Answer.News}, whose numbers have gaps.
      */
-    @Internal
     record ReadOlderNews() implements Query {}
 
     /**
      * Like {@link ReadOlderNews}, for the first {@code most} events from the number {@code from}.
      */
-    @Internal
     record ReadOlderNewsPage(long from, int most) implements Query {}
 
     /**
@@ -619,14 +581,12 @@ public sealed interface Query {
      * @param id the id of a snapshot or of its group; 0 for any
      * @param after the {@code next} of the previous page; empty for the first
      */
-    @Internal
     record FindSnapshots(String prefix, long id, String after, int most) implements Query {}
 
     /**
      * Asks for the parents and the used bytes of at most {@link VolumePages#PAGE} volumes. The
      * answer is {@link Answer.Contents}.
      */
-    @Internal
     record ShowContents(List<VolumeId> volumes) implements Query {
         /** Copies the list. */
         public ShowContents {
@@ -637,7 +597,6 @@ public sealed interface Query {
     /**
      * Asks which of some volumes are compressed. The answer is {@link Answer.CompressedVolumes}.
      */
-    @Internal
     record ShowCompression(List<VolumeId> volumes) implements Query {
         /** Copies the list. */
         public ShowCompression {
@@ -646,52 +605,43 @@ public sealed interface Query {
     }
 
     /** Reads a page of replication groups by name. The answer is {@link Answer.Replications}. */
-    @Internal
     record ListReplications(String prefix, String after, int most) implements Query {}
 
     /** Lists the remotes. The answer is {@link Answer.Remotes}. */
-    @Internal
     record ListRemotes() implements Query {}
 
     /**
      * Reads a page of the volumes that can be undeleted, by {@code NAME~ID}. The answer is {@link
      * Answer.DeletedVolumes}.
      */
-    @Internal
     record ListDeletedVolumes(String prefix, String after, int limit) implements Query {
         /** The maximum length of a page. */
         public static final int MAX_VOLUMES = 100;
     }
 
     /** Reads the cluster's settings for deletion. The answer is {@link Answer.Deletion}. */
-    @Internal
     record ShowDeletion() implements Query {}
 
     /**
      * Asks for the settings of a replication group's volumes. The answer is {@link
      * Answer.ComparedSettings}.
      */
-    @Internal
     record CompareSettings(String name) implements Query {}
 
     /**
      * Lists the keys of the NVMe hosts from this NQN on. The answer is {@link Answer.HostKeyList}.
      */
-    @Internal
     record ListHostKeys(String first, int limit) implements Query {
         /** The maximum length of a page. */
         public static final int MAX_ROWS = 500;
     }
 
     /** Asks which identity a volume shows to hosts. The answer is {@link Answer.Identity}. */
-    @Internal
     record ReadIdentity(VolumeId volume) implements Query {}
 
     /** Lists the machines and the join tokens. The answer is {@link Answer.Machines}. */
-    @Internal
     record ListMachines() implements Query {}
 
     /** Lists the external source of one volume, or all. The answer is {@link Answer.Sources}. */
-    @Internal
     record ListSources(Optional<VolumeId> volume) implements Query {}
 }

@@ -1,13 +1,11 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Handles the rejections of the metadata group on the caller's side. */
-@Internal
 public final class Rejections {
 
     private Rejections() {}

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -12,7 +11,6 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** The calendars of some schedules, as a client has read them from the metadata group. */
-@Internal
 public record ScheduleCalendars(Map<Long, ScheduleCalendar> bySchedule) {
     public static final ScheduleCalendars NONE = new ScheduleCalendars(Map.of());
 

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -92,7 +91,6 @@ public record Agenda(
      * Computes the agenda. A change of what coordinators avoid counts as a change of the servers
      * table.
      */
-    @Internal
     public static Agenda of(
             TablesView tables,
             Observed observed,

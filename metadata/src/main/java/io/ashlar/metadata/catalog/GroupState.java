@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Usage;
@@ -68,7 +67,6 @@ public record GroupState(
         peers = List.copyOf(peers);
     }
 
-    @Internal
     public LeaderView view() {
         return observed.view(peers, clockMillis);
     }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.catalog.health.ClusterHealth;
 import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.health.HostHealth;
@@ -8,7 +7,6 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.Set;
 
 /** The health of the whole cluster, for the status and the metrics. */
-@Internal
 public record HealthStatus(Shortage shortage, ClusterHealth health, HostHealth hosts) {
 
     /**

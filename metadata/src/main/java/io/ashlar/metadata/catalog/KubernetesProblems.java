@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
  * Keeps the problems that the CSI driver has found in Kubernetes, in the leader's memory.
  * Thread-safe. Times are nanoseconds of a monotonic clock.
  */
-@Internal
 public final class KubernetesProblems {
 
     /** A report that is not repeated is forgotten after this time. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerReport;
@@ -15,7 +14,6 @@ import java.util.OptionalLong;
  * Tracks the heartbeats of CSI node plugins and the last write to each volume, in the leader's
  * memory. Thread-safe. Times are nanoseconds of a monotonic clock.
  */
-@Internal
 public final class NodeHeartbeats {
 
     private static final long KEEP_NANOS = Duration.ofMinutes(10).toNanos();

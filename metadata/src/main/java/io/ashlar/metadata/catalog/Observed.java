@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -61,7 +60,6 @@ public record Observed(
     }
 
     /** Returns a copy whose reports carry these impairments. */
-    @Internal
     public Observed withImpairments(Impairments found) {
         if (found.equals(impairments())) {
             return this;
@@ -86,7 +84,6 @@ public record Observed(
      * Returns these observations as a view without the list of metadata peers, for checks that do
      * not need that list.
      */
-    @Internal
     public LeaderView view() {
         return view(List.of(), nowMillis);
     }

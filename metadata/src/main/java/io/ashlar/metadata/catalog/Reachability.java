@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -49,7 +48,6 @@ public final class Reachability {
     }
 
     /** Creates a tracker that uses about this much memory at most for the sizes of mirrors. */
-    @Internal
     public Reachability(long sizeBytes) {
         sizes = new SizeLedger(sizeBytes);
     }
@@ -68,13 +66,11 @@ public final class Reachability {
     }
 
     /** Records the clients that a server reports. */
-    @Internal
     public synchronized void heard(Query.ReportClients report) {
         clients.put(report.server(), report);
     }
 
     /** Records the sizes that a server reports, and returns the answer for it. */
-    @Internal
     public Answer heard(Query.ReportSizes report) {
         return sizes.add(report)
                 ? new Answer.Done()
@@ -83,7 +79,6 @@ public final class Reachability {
     }
 
     /** Records the NVMe connections that a server reports, and returns the answer for it. */
-    @Internal
     public Answer heard(Query.ReportPaths report) {
         return paths.add(report)
                 ? new Answer.Done()
@@ -96,7 +91,6 @@ public final class Reachability {
      *
      * @param now a monotonic time in nanoseconds
      */
-    @Internal
     public void pollPaths(TablesView tables, long now) {
         paths.poll(tables, now);
     }
@@ -160,7 +154,6 @@ public final class Reachability {
     }
 
     /** Returns the servers that work much worse than the others. */
-    @Internal
     public synchronized Impairments impairments(TablesView tables) {
         List<ServerRow> servers = tables.servers().rows();
         Map<ServerId, ProbeReport> probes = new HashMap<>();

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
@@ -92,7 +91,6 @@ public final class Reader {
      *
      * @param peersDown supplies the peers that do not answer the leader, as {@code id@host:port}
      */
-    @Internal
     public static Answer answer(
             TablesView tables, GroupState group, Supplier<Set<String>> peersDown, Query query) {
         return switch (query) {

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -64,13 +63,11 @@ public final class MarkCodec {
     }
 
     /** Returns the bytes to append to a request whose sender accepts abridged views. */
-    @Internal
     public static byte[] acceptingAbridgedViews() {
         return Requests.Trailer.newBuilder().setAbridgedViews(true).build().toByteArray();
     }
 
     /** Whether a request's sender accepts abridged views. */
-    @Internal
     public static boolean acceptsAbridgedViews(ByteBuffer request) {
         return Parsing.parse(
                 "trailer", Requests.Trailer.parser(), request, Requests.Trailer::getAbridgedViews);

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 
@@ -8,7 +7,6 @@ import java.nio.ByteBuffer;
  * Encodes and decodes the software version in a peer's reply to {@link Ask.Abilities}. {@link
  * ReplyCodec} reads the same reply without the version.
  */
-@Internal
 public final class PeerVersionCodec {
 
     private PeerVersionCodec() {}

@@ -3,7 +3,6 @@ package io.ashlar.metadata.codec;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -25,7 +24,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Encodes and decodes the rows that the tables store as protobuf messages. */
-@Internal
 public final class RowMessages {
 
     private record Codec(Parser<? extends MessageLite> parser, Conversion conversion) {}

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.event;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.Period;
@@ -635,7 +634,6 @@ public sealed interface Event {
     }
 
     /** Extents are flushed and idle. A report counts only while its lease epoch is the latest. */
-    @Internal
     record IdleExtentsRecorded(Holder process, List<ExtentFlush> extents) implements Event {
         /** Copies the list. */
         public IdleExtentsRecorded {
@@ -841,7 +839,6 @@ public sealed interface Event {
      * @param release whether its old and former names are freed; no NBD client or backup job may
      *     then be using it
      */
-    @Internal
     record VolumeRenamed(VolumeId volume, String from, String to, boolean release)
             implements Event {
 
@@ -852,7 +849,6 @@ public sealed interface Event {
     }
 
     /** A volume's labels changed. Precondition: it has the expected ones. */
-    @Internal
     record VolumeLabelled(VolumeId volume, Map<String, String> expected, Map<String, String> next)
             implements Event {
 
@@ -872,7 +868,6 @@ public sealed interface Event {
      * An API token was created. It gets the next free id when the event is applied. Precondition:
      * its name and hash are unused, and the table is not full.
      */
-    @Internal
     record TokenCreated(TokenRow token) implements Event {
 
         @Override
@@ -886,7 +881,6 @@ public sealed interface Event {
     }
 
     /** An API token was revoked. Precondition: it exists. */
-    @Internal
     record TokenRevoked(long token) implements Event {}
 
     /**
@@ -899,7 +893,6 @@ public sealed interface Event {
      * @param volume the volume for the cluster event
      * @param text the text for the cluster event; empty to record none
      */
-    @Internal
     record Delegated(
             long token,
             Optional<RequestKey> key,
@@ -941,7 +934,6 @@ public sealed interface Event {
      * Inside {@link Delegated}: a request changed nothing, but needs a receipt or a cluster event.
      * Precondition: the objects of its result exist.
      */
-    @Internal
     record RequestRecorded(RequestResult result) implements Event {}
 
     /**
@@ -949,11 +941,9 @@ public sealed interface Event {
      * attempt, the previous one has failed or is interrupted, and the token may run another
      * operation.
      */
-    @Internal
     record OperationStarted(StoredOperation operation) implements Event {}
 
     /** An operation made progress or ended. Precondition: the attempt is running. */
-    @Internal
     record OperationUpdated(
             OperationAttempt attempt,
             OperationRow.State state,
@@ -968,7 +958,6 @@ public sealed interface Event {
      *
      * @param publicationChanges the change counter that the volume's publications must have
      */
-    @Internal
     record RewriteStarted(RewriteRow row, long publicationChanges) implements Event {
         @Override
         public int level() {
@@ -980,7 +969,6 @@ public sealed interface Event {
      * A rewrite reported its state. Precondition: this is its current attempt, and its newest
      * report.
      */
-    @Internal
     record RewriteUpdated(VolumeId volume, UUID attempt, RewriteProgress progress, long atMillis)
             implements Event {
         @Override
@@ -992,14 +980,12 @@ public sealed interface Event {
     }
 
     /** A rewrite ended. Precondition: this is its current attempt. */
-    @Internal
     record RewriteEnded(VolumeId volume, UUID attempt, RewriteRow.End end) implements Event {}
 
     /**
      * A hold was placed or renewed. Precondition: the snapshot is not deleted, and a hold to renew
      * exists.
      */
-    @Internal
     record SnapshotHeld(HoldRow row, boolean renewal) implements Event {
         @Override
         public int level() {
@@ -1008,7 +994,6 @@ public sealed interface Event {
     }
 
     /** A hold was released. */
-    @Internal
     record HoldReleased(UUID id) implements Event {}
 
     /**
@@ -1016,7 +1001,6 @@ public sealed interface Event {
      *
      * @param obsolete the daemons that are gone, whose rows are removed
      */
-    @Internal
     record CertificatesReported(CertificateRow row, List<DaemonName> obsolete) implements Event {
         /** Copies the list. */
         public CertificatesReported {
@@ -1030,7 +1014,6 @@ public sealed interface Event {
     }
 
     /** Like {@link JobSet}, for a job with periodic restore drills. */
-    @Internal
     record DrilledJobSet(Counters expected, JobRow job, Period drillEvery, long atMillis)
             implements Event {
         @Override
@@ -1045,7 +1028,6 @@ public sealed interface Event {
     }
 
     /** A drill was requested. Precondition: the job exists, and its drills are in {@code epoch}. */
-    @Internal
     record DrillRequested(long job, long epoch, long atMillis) implements Event {
         @Override
         public int level() {
@@ -1057,7 +1039,6 @@ public sealed interface Event {
      * A drill started. Precondition: the previous one has ended, and the runner is registered and
      * has no other.
      */
-    @Internal
     record DrillStarted(DrillRun run, long atMillis) implements Event {
         @Override
         public int level() {
@@ -1071,7 +1052,6 @@ public sealed interface Event {
      *
      * @param reserved for each extent, the bytes that the restore writes
      */
-    @Internal
     record DrillVolumeCreated(
             DrillRun run,
             Counters expected,
@@ -1091,11 +1071,9 @@ public sealed interface Event {
     /**
      * A drill's temporary volume was deleted. Precondition: the drill runs, and has this volume.
      */
-    @Internal
     record DrillVolumeDeleted(DrillRun run, VolumeId volume) implements Event {}
 
     /** A drill ended, and its temporary volume was deleted. Precondition: it runs. */
-    @Internal
     record DrillEnded(DrillRun run, String failure, boolean damaged, long atMillis)
             implements Event {}
 
@@ -1103,7 +1081,6 @@ public sealed interface Event {
      * A selector was created with the next id, or the one with these labels and this purpose
      * changed.
      */
-    @Internal
     record SelectorSet(Map<String, String> labels, ScheduleSettings settings) implements Event {
         /** Copies the labels. */
         public SelectorSet {
@@ -1119,7 +1096,6 @@ public sealed interface Event {
     }
 
     /** A selector was removed. Precondition: it exists. */
-    @Internal
     record SelectorRemoved(long id) implements Event {
         @Override
         public int level() {
@@ -1128,7 +1104,6 @@ public sealed interface Event {
     }
 
     /** A backup store was registered, or has new settings. */
-    @Internal
     record StoreSet(StoreRow row) implements Event {
         @Override
         public int level() {
@@ -1137,7 +1112,6 @@ public sealed interface Event {
     }
 
     /** Like {@link ScheduleSet}, for a schedule with a calendar. */
-    @Internal
     record CalendarScheduleSet(Counters expected, ScheduleRow schedule, ScheduleCalendar calendar)
             implements Event {
         @Override
@@ -1152,7 +1126,6 @@ public sealed interface Event {
     }
 
     /** Like {@link JobSet}, for a schedule with a calendar. */
-    @Internal
     record CalendarJobSet(
             Counters expected,
             JobRow job,
@@ -1172,7 +1145,6 @@ public sealed interface Event {
     }
 
     /** A receiver of notifications was added. */
-    @Internal
     record ReceiverAdded(ReceiverRow row) implements Event {
         @Override
         public int level() {
@@ -1181,7 +1153,6 @@ public sealed interface Event {
     }
 
     /** A receiver was removed. */
-    @Internal
     record ReceiverRemoved(String name, UUID id) implements Event {
         @Override
         public int level() {
@@ -1190,7 +1161,6 @@ public sealed interface Event {
     }
 
     /** An operator has asked for a test message. */
-    @Internal
     record ReceiverTestRequested(String name, UUID id) implements Event {
         @Override
         public int level() {
@@ -1199,7 +1169,6 @@ public sealed interface Event {
     }
 
     /** The leader has sent a message to a receiver, or has failed to. */
-    @Internal
     record DeliveryRecorded(String name, UUID id, Delivery delivery) implements Event {
         @Override
         public int level() {
@@ -1208,7 +1177,6 @@ public sealed interface Event {
     }
 
     /** A registered backup store was removed. */
-    @Internal
     record StoreRemoved(String name, String keyId) implements Event {
         @Override
         public int level() {
@@ -1224,7 +1192,6 @@ public sealed interface Event {
      * @param scanPosition the id of the next volume to compare with the selectors; 0 if none is
      *     left
      */
-    @Internal
     record SelectorsApplied(long revision, long atMillis, List<Change> changes, long scanPosition)
             implements Event {
 
@@ -1260,7 +1227,6 @@ public sealed interface Event {
     }
 
     /** An attempt of an operation was asked to stop. Precondition: it is running. */
-    @Internal
     record OperationCancelled(OperationAttempt attempt, long atMillis) implements Event {
         @Override
         public int level() {
@@ -1269,7 +1235,6 @@ public sealed interface Event {
     }
 
     /** A backup job was protected from tenants. Precondition: it exists. */
-    @Internal
     record JobProtected(long job) implements Event {
         @Override
         public int level() {
@@ -1278,7 +1243,6 @@ public sealed interface Event {
     }
 
     /** A change with a further precondition: a volume still has this version. */
-    @Internal
     record Conditional(VolumeVersion expected, Event change) implements Event {
         @Override
         public Optional<Counters> numberedFrom() {
@@ -1299,7 +1263,6 @@ public sealed interface Event {
     /**
      * A snapshot's labels changed. Precondition: it is not deleted, and has the expected labels.
      */
-    @Internal
     record SnapshotLabelled(Map<String, String> expected, SnapshotLabels next) implements Event {
         /** Copies and sorts the labels. */
         public SnapshotLabelled {
@@ -1313,7 +1276,6 @@ public sealed interface Event {
     }
 
     /** A remote was added, changed or removed. Precondition: its row is the expected one. */
-    @Internal
     record RemoteChanged(String name, Optional<RemoteRow> expected, Optional<RemoteRow> next)
             implements Event {
         @Override
@@ -1326,7 +1288,6 @@ public sealed interface Event {
      * A replication group was created or changed. Precondition: its row has the previous version,
      * its volumes allow the change, and their lossy activations add up to {@code losses}.
      */
-    @Internal
     record ReplicationChanged(ReplicationRow row, long losses) implements Event {
         @Override
         public int level() {
@@ -1339,7 +1300,6 @@ public sealed interface Event {
      *
      * @param text the text of the cluster event
      */
-    @Internal
     record PointsDropped(ReplicationChanged change, String text) implements Event {
         @Override
         public int level() {
@@ -1348,7 +1308,6 @@ public sealed interface Event {
     }
 
     /** A replication group was deleted. Precondition: it has this id and version. */
-    @Internal
     record ReplicationDeleted(String name, UUID id, long version, boolean volumes)
             implements Event {
         @Override
@@ -1358,7 +1317,6 @@ public sealed interface Event {
     }
 
     /** An epoch of a replicated volume has ended. Precondition: the volume is in a group. */
-    @Internal
     record IdleRecorded(VolumeId volume, long epoch, long seqs) implements Event {
         @Override
         public int level() {
@@ -1370,7 +1328,6 @@ public sealed interface Event {
      * A volume was deleted, and is kept until it expires. If it is kept already, its snapshots were
      * deleted too. Preconditions: those of {@code deletion}.
      */
-    @Internal
     record VolumeSoftDeleted(VolumeDeleted deletion, long atMillis, long expiresMillis)
             implements Event {
         @Override
@@ -1383,7 +1340,6 @@ public sealed interface Event {
      * A deleted volume came back. Precondition: it is kept since that time, and no other volume has
      * or reserves the name.
      */
-    @Internal
     record VolumeUndeleted(VolumeId volume, long deletedMillis, String name, long atMillis)
             implements Event {
         @Override
@@ -1393,7 +1349,6 @@ public sealed interface Event {
     }
 
     /** The deletion of a volume became permanent. Precondition: it is kept since that time. */
-    @Internal
     record VolumePurged(VolumeId volume, long deletedMillis, String reason) implements Event {
         @Override
         public int level() {
@@ -1405,7 +1360,6 @@ public sealed interface Event {
      * A volume's settings changed together. Precondition: it is not deleted, and has the expected
      * policy, labels and row of settings.
      */
-    @Internal
     record VolumeSettingsChanged(
             VolumeConfigured policy,
             VolumeLabelled labels,
@@ -1419,7 +1373,6 @@ public sealed interface Event {
     }
 
     /** A volume was created with a row of settings. */
-    @Internal
     record CreatedWithSettings(VolumeCreated creation, Map<String, String> settings)
             implements Event {
         @Override
@@ -1439,7 +1392,6 @@ public sealed interface Event {
     }
 
     /** A volume was created that reads from an external source. */
-    @Internal
     record CreatedFromSource(Event creation, SourceRow row) implements Event {
         @Override
         public Optional<Counters> numberedFrom() {
@@ -1458,7 +1410,6 @@ public sealed interface Event {
     }
 
     /** The row of a source was replaced or removed, if it still has this version. */
-    @Internal
     record SourceChanged(VolumeId volume, long version, Optional<SourceRow> next) implements Event {
         @Override
         public int level() {
@@ -1467,7 +1418,6 @@ public sealed interface Event {
     }
 
     /** A volume stopped reading from its source. What it had not copied now reads as zeros. */
-    @Internal
     record SourceAbandoned(VolumeId volume) implements Event {
         @Override
         public int level() {
@@ -1476,7 +1426,6 @@ public sealed interface Event {
     }
 
     /** The cluster's settings for deletion were replaced. No precondition. */
-    @Internal
     record DeletionConfigured(DeletionSettings settings) implements Event {
         @Override
         public int level() {
@@ -1488,7 +1437,6 @@ public sealed interface Event {
      * Like {@link ReplicationChanged}, but the volumes may change, and every promotion keeps the
      * points.
      */
-    @Internal
     record ReplicationRevised(ReplicationRow row, long losses) implements Event {
         @Override
         public int level() {
@@ -1500,7 +1448,6 @@ public sealed interface Event {
      * The other cluster of a group has told its settings, or the period that it keeps as the
      * replica.
      */
-    @Internal
     record PeerSettingsRecorded(
             String name, UUID id, GroupSettings settings, Optional<Period> every) implements Event {
         @Override
@@ -1512,7 +1459,6 @@ public sealed interface Event {
     }
 
     /** A replica was renamed between two transfers, and its old names were freed. */
-    @Internal
     record ReplicaRenamed(VolumeId volume, String from, String to) implements Event {
         @Override
         public int level() {
@@ -1521,7 +1467,6 @@ public sealed interface Event {
     }
 
     /** The row of an NVMe host's key was added, changed or removed. */
-    @Internal
     record HostKeyChanged(String host, Optional<HostKeyRow> expected, Optional<HostKeyRow> next)
             implements Event {
         @Override
@@ -1531,7 +1476,6 @@ public sealed interface Event {
     }
 
     /** A volume has adopted an identity. */
-    @Internal
     record IdentityAdopted(IdentityRow row) implements Event {
         @Override
         public int level() {
@@ -1546,7 +1490,6 @@ public sealed interface Event {
      * @param token the token that a machine has joined with, which must still exist
      * @param text describes the change
      */
-    @Internal
     record MachinesChanged(
             long expected, MachineList list, Optional<JoinTokenRow> token, String text)
             implements Event {
@@ -1561,7 +1504,6 @@ public sealed interface Event {
      *
      * @param removed the rows as they must still be
      */
-    @Internal
     record JoinTokensChanged(Optional<JoinTokenRow> added, List<JoinTokenRow> removed, String text)
             implements Event {
         @Override
@@ -1571,7 +1513,6 @@ public sealed interface Event {
     }
 
     /** Requests are no longer recognized when they are repeated. */
-    @Internal
     record RequestsExpired(List<UUID> requests) implements Event {
         /** Copies the list. */
         public RequestsExpired {

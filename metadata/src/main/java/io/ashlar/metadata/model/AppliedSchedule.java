@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * A snapshot schedule or a backup schedule, as it applies to one of its volumes.
  *
@@ -9,6 +7,5 @@ import io.ashlar.common.api.Internal;
  * @param shared whether it also has other volumes
  * @param restricted whether only an administrator may change it
  */
-@Internal
 public record AppliedSchedule(
         ScheduleSettings settings, boolean derived, boolean shared, boolean restricted) {}

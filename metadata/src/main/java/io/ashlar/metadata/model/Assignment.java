@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  * @param schedule the id of the snapshot schedule or backup schedule that was derived from them; 0
  *     if there is none. In a blocked state it has the last settings that could be applied
  */
-@Internal
 public record Assignment(List<Long> selectors, State state, long schedule) {
 
     /** Whether the volume has the schedule, or why not. The names are stored. */

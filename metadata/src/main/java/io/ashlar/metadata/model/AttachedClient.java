@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 
@@ -10,7 +9,6 @@ import io.ashlar.common.id.VolumeId;
  * @param protocol {@code nbd} or {@code nvme}
  * @param client an NBD client's address, or {@code local} on the unix socket; an NVMe host's NQN
  */
-@Internal
 public record AttachedClient(VolumeId volume, ServerId server, String protocol, String client) {
 
     /** The most clients that a server reports. */

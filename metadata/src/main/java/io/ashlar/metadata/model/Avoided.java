@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import java.util.Set;
@@ -12,7 +11,6 @@ import java.util.Set;
  * @param servers the impaired servers
  * @param fullDevices the devices whose file system other files have filled
  */
-@Internal
 public record Avoided(Set<ServerId> servers, Set<DeviceId> fullDevices) {
 
     public static final Avoided NONE = new Avoided(Set.of(), Set.of());

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.CertificateExpiry;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.List;
  *
  * @param reportedAtMillis the leader's clock at the daemon's last report, in ms since 1970
  */
-@Internal
 public record CertificateRow(
         DaemonName daemon, List<CertificateExpiry> certificates, long reportedAtMillis) {
 

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param bytes empty if no device has a current report
  * @param shortages who has taken the space of the devices that are shortest of it, for display
  */
-@Internal
 public record ClassUsage(
         String name,
         int devices,
@@ -23,7 +21,6 @@ public record ClassUsage(
         List<String> shortages) {
 
     /** The space that holds data, and the space that can take more. */
-    @Internal
     public record Bytes(long used, long free) {
         /** Returns the part of the capacity that can hold data. */
         public long usable() {

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -32,7 +31,6 @@ import java.util.function.Predicate;
  * @param holder the server that holds the lease, if it should keep it
  * @param mirrors the servers that have an in-sync mirror of the volume
  */
-@Internal
 public record CoordinatorChoice(VolumeId volume, Optional<ServerId> holder, Set<ServerId> mirrors) {
 
     /** 2^64 divided by the golden ratio. */

@@ -1,14 +1,11 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Locale;
 
 /** Identifies a daemon across its restarts. */
-@Internal
 public record DaemonName(Kind kind, String name) {
 
     /** The kinds of daemons. The names of the constants are sent and stored. */
-    @Internal
     public enum Kind {
         SERVER("server"),
         METADATA("metadata peer"),

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import java.util.BitSet;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.stream.LongStream;
  * @param afterSeq only snapshots with a higher sequence number contain the blocks
  * @param throughSeq the sequence number of the last such snapshot, or {@link #CURRENT}
  */
-@Internal
 public record DamagedPage(
         MirrorId mirror, int page, List<Long> mask, long afterSeq, long throughSeq) {
 

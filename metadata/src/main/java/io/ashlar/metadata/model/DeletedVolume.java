@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param keepSnapshots whether its snapshots stay in use under its name, and outlive the purge
  * @param saved what the deletion has removed from the other tables
  */
-@Internal
 public record DeletedVolume(
         VolumeId volume,
         String name,
@@ -30,7 +28,6 @@ public record DeletedVolume(
      *
      * @param rewrite its unfinished rewrite, if that has left mixed content
      */
-    @Internal
     public record Saved(
             List<String> formerNames,
             List<Schedule> schedules,
@@ -50,7 +47,6 @@ public record DeletedVolume(
      *
      * @param adminOnly whether only an administrator may change it
      */
-    @Internal
     public record Schedule(long id, ScheduleSettings settings, boolean adminOnly) {}
 
     /** Returns {@code NAME~ID}, which is the row's key. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import java.util.Optional;
 
@@ -10,7 +9,6 @@ import java.util.Optional;
  * @param undeletePeriod how long a deleted volume is kept; empty if it is removed at once
  * @param deleteSnapshotsForSpace whether scheduled snapshots may be deleted to relieve a device
  */
-@Internal
 public record DeletionSettings(Optional<Period> undeletePeriod, boolean deleteSnapshotsForSpace) {
 
     /** The settings of a cluster in which they were never changed. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  * @param failure the error of the last attempt; empty if it succeeded
  * @param testsDone the number of the last test message that was attempted
  */
-@Internal
 public record Delivery(List<Announced> announced, String failure, long testsDone) {
 
     /** The most problems that a receiver is told of at a time. */
@@ -20,7 +18,6 @@ public record Delivery(List<Announced> announced, String failure, long testsDone
     public static final Delivery NONE = new Delivery(List.of(), "", 0);
 
     /** Identifies a problem, whose message may change while it lasts. */
-    @Internal
     public record Announced(String kind, String subject) {
 
         public static Announced of(Problem problem) {

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.List;
  *     first {@link #MAX_SUSPECTS} if there are more
  * @param damaged at most {@link DamagedPage#MAX_REPORTED} of the pages with known bad blocks
  */
-@Internal
 public record DeviceChecks(
         List<DeviceId> checked,
         List<DeviceId> hung,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 
 /**
@@ -8,7 +7,6 @@ import io.ashlar.common.id.DeviceId;
  *
  * @param bytesPerDay the growth of its live data; 0 if that does not grow
  */
-@Internal
 public record DeviceGrowth(DeviceId device, long bytesPerDay) {
 
     /** Returns the days until this much free space is used; infinite without growth. */

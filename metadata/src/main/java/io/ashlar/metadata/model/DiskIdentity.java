@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
@@ -12,7 +11,6 @@ import java.util.UUID;
  * of a volume. A copy that replaces that volume adopts its identity, so that hosts mount it under
  * the same path.
  */
-@Internal
 public record DiskIdentity(ClusterId cluster, VolumeId volume) {
 
     /**

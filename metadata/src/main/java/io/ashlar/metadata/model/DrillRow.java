@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.model.Remedy.Action;
@@ -19,7 +18,6 @@ import java.util.Optional;
  *     failure with another cause does not hide it
  * @param volume the temporary volume of the current drill
  */
-@Internal
 public record DrillRow(
         long job,
         Optional<Period> every,

@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * Identifies one restore drill. A runner's commands are accepted only while this drill runs.
  *
@@ -9,5 +7,4 @@ import io.ashlar.common.api.Internal;
  * @param epoch the number of drills of that schedule that have started, including this one
  * @param runner the id of the runner's session
  */
-@Internal
 public record DrillRun(long job, long epoch, long runner) {}

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.UUID;
@@ -12,7 +11,6 @@ import java.util.UUID;
  *
  * @param reserved for each extent, the bytes that the restore writes
  */
-@Internal
 public record DrillVolume(VolumeId id, List<Long> reserved) {
 
     /** The beginning of the name of every such volume. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * A snapshot's points, of which only the number and the first are decoded. A volume can have a
  * million points, and few readers of its snapshots need any. Immutable.
  */
-@Internal
 public abstract sealed class ExtentCuts extends AbstractList<ExtentCut> implements RandomAccess {
     private final ExtentCut first;
     private final int size;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  *
  * @param absent the members that are unreachable or were rolled back
  */
-@Internal
 public record ExtentMembers(
         List<LocationRow> trusted,
         List<LocationRow> suspect,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
@@ -368,7 +367,6 @@ public record ExtentRow(
     }
 
     /** Whether an override has taken the extent back to before a snapshot point, or still may. */
-    @Internal
     public boolean mayHaveLost(ExtentCut cut) {
         // The epoch history merges its oldest entries, which then look like a loss.
         List<EpochStart> starts = lossesRecorded() ? losses().starts() : history();

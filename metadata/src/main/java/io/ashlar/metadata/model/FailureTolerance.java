@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import java.util.List;
 
@@ -14,7 +13,6 @@ import java.util.List;
  * @param critical the servers whose failure alone would stop the volume
  * @param metadataPeers how many metadata peers may fail while the group keeps its quorum
  */
-@Internal
 public record FailureTolerance(
         int reads, int writes, Limit limit, List<ServerId> critical, int metadataPeers) {
 

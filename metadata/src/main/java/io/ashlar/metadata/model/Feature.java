@@ -1,13 +1,10 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * What a cluster can use only when its processes are recent enough. Metadata peers and servers each
  * report a number, their feature level, and each level includes the lower ones. The two kinds of
  * process count separately. The numbers are sent and stored, and never change.
  */
-@Internal
 public enum Feature {
     /** Volumes, leases, servers, in-sync sets, repairs and overrides. */
     ORIGINAL(1, 0),

@@ -1,10 +1,8 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Map;
 
 /** A snapshot with its volume's name and its labels. The row has only its first snapshot point. */
-@Internal
 public record FoundSnapshot(String volume, SnapshotRow row, Map<String, String> labels) {
     /** Copies and sorts the labels. */
     public FoundSnapshot {

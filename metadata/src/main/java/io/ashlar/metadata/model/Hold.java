@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * One reason why a snapshot is still needed.
  *
@@ -10,7 +8,6 @@ import io.ashlar.common.api.Internal;
  * @param owner what needs the snapshot, for display
  * @param active false if the owner is a process that has stopped sending heartbeats
  */
-@Internal
 public record Hold(String snapshot, Kind kind, String id, String owner, boolean active) {
 
     /** The kinds of owner. */

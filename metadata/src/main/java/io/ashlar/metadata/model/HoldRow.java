@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.UUID;
 
 /**
@@ -10,7 +9,6 @@ import java.util.UUID;
  * @param owner the process and its purpose, for display
  * @param updatedAtMillis the leader's clock at the owner's last heartbeat, in ms since 1970
  */
-@Internal
 public record HoldRow(UUID id, SnapshotKey snapshot, String owner, long updatedAtMillis) {
 
     /** Whether the owner still sends heartbeats. */

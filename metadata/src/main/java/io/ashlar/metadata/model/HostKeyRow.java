@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,7 +14,6 @@ import java.util.stream.Stream;
  * @param previous the key that is being replaced, and still works
  * @param required false while a host that had volumes before its key may connect without it
  */
-@Internal
 public record HostKeyRow(
         String host, String prefix, String sealed, Optional<String> previous, boolean required) {
 

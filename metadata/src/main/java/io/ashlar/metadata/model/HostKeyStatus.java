@@ -1,14 +1,11 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * What a server knows of the keys of NVMe hosts.
  *
  * @param changes the number of changes of the table that its reported paths reflect
  * @param unreadable the number of hosts whose keys it cannot decrypt
  */
-@Internal
 public record HostKeyStatus(long changes, int unreadable) {
 
     /** The status of a server that has read no key. */

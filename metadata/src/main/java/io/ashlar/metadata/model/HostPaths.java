@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.NodeNqn;
@@ -12,11 +11,9 @@ import java.util.List;
  * @param name the volume's name, or {@code VOLUME@SNAPSHOT}
  * @param paths those that discovery lists, best first, and then any others that the host has
  */
-@Internal
 public record HostPaths(String name, String host, State state, List<PathCondition> paths) {
 
     /** Summarizes the paths. */
-    @Internal
     public enum State {
         /** The host has as many live paths as discovery lists. */
         HEALTHY,

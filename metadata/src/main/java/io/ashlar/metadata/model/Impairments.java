@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +14,11 @@ import java.util.Set;
  *     the cause
  * @param slowPeers the metadata peers that store log entries late, as {@code id@host:port}
  */
-@Internal
 public record Impairments(Map<ServerId, Fault> servers, List<Path> paths, Set<String> slowPeers) {
 
     public static final Impairments NONE = new Impairments(Map.of(), List.of(), Set.of());
 
     /** The causes. An earlier one can have the symptoms of the later ones. */
-    @Internal
     public enum Cause {
         STARVED_PROCESSOR,
         LARGE_PACKETS_LOST,
@@ -36,11 +33,9 @@ public record Impairments(Map<ServerId, Fault> servers, List<Path> paths, Set<St
      * @param micros its wait for a processor, or the transfer time of a probe on its slow link; 0
      *     for the other causes
      */
-    @Internal
     public record Fault(Cause cause, int micros) {}
 
     /** Two servers, in the order of their names. */
-    @Internal
     public record Path(ServerId first, ServerId second) {}
 
     /** Copies the collections. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import java.util.List;
 import java.util.Set;
@@ -9,7 +8,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides whether new extents may start with fewer mirrors than their policy has. */
-@Internal
 public final class InitialMirrors {
 
     private InitialMirrors() {}

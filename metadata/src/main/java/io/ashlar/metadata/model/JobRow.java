@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +62,6 @@ public record JobRow(
     }
 
     /** Returns a copy with one more volume. */
-    @Internal
     public JobRow including(VolumeId volume) {
         return new JobRow(
                 id,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Machine;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import java.util.Optional;
  * @param volumes the patterns that a host gets
  * @param usedBy the machine that has joined with it
  */
-@Internal
 public record JoinTokenRow(
         String hash,
         Machine.Role role,

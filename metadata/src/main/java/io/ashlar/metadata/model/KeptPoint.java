@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -9,7 +8,6 @@ import java.util.stream.Stream;
  * The reasons why a replica keeps a point until an operator releases it. Each of its snapshots gets
  * a hold. The id of a hold follows from its reason, so placing it can be repeated.
  */
-@Internal
 public enum KeptPoint {
     /** The primary may have lost writes. Each such loss keeps one point. */
     LOST_WRITES(0, "the last point before the primary was overridden or rolled back"),

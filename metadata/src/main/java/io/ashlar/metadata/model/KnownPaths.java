@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import java.time.Duration;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.Set;
  *     connected since
  * @param overdue the paths that have been absent for longer than {@link #GRACE_PERIOD}
  */
-@Internal
 public record KnownPaths(
         Map<ServerId, Map<HostSubsystem, NvmeConnection>> connections,
         Map<HostSubsystem, ServerId> lost,
@@ -28,6 +26,5 @@ public record KnownPaths(
     public static final KnownPaths NONE = new KnownPaths(Map.of(), Map.of(), Set.of());
 
     /** Identifies the path of a host to a subsystem through a server. */
-    @Internal
     public record Route(HostSubsystem subsystem, ServerId server) {}
 }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import java.util.Optional;
@@ -10,7 +9,6 @@ import java.util.Set;
  * What the leader has learned about the space of the mirrors on live servers. It changes with each
  * report.
  */
-@Internal
 public interface KnownSizes {
 
     /** Returns a mirror's space, unless the mirror is empty or has not been reported. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.Collections;
@@ -10,7 +9,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The rules for a volume's labels. Keys have the syntax of Kubernetes label keys. */
-@Internal
 public final class Labels {
 
     /** The maximum number of labels of a volume. */

@@ -1,11 +1,9 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.time.Timeouts;
 import java.time.Duration;
 
 /** The heartbeats by which the owner of a rewrite or a hold shows that it still runs. */
-@Internal
 public final class Liveness {
 
     /** The time between two heartbeats. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.Set;
  * @param candidates the content of its mirrors that an override could promote, because their
  *     extents have no reachable in-sync mirror; at most {@link #MAX_CANDIDATES}
  */
-@Internal
 public record MirrorCheck(Set<DeviceId> devices, Map<MirrorId, MirrorContent> candidates) {
 
     /** The maximum number of candidates in a report, which bounds the size of a heartbeat. */

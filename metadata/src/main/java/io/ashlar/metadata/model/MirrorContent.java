@@ -1,13 +1,11 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Optional;
 
 /**
  * What a device holds of a mirror. An override needs this, because the tables may have changed
  * since the mirror was last in sync, or since the image from which its device was restored.
  */
-@Internal
 public enum MirrorContent {
 
     /** Every block has content that the extent once had. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 
@@ -10,6 +9,5 @@ import io.ashlar.common.id.MirrorId;
  * @param totalBytes the size of the whole reservation; another value starts a new reservation
  * @param remainingBytes the most that the rewrite has yet to write to the mirror
  */
-@Internal
 public record MirrorReservation(
         DeviceId device, MirrorId mirror, long totalBytes, long remainingBytes) {}

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.List;
  *     empty
  * @param savedBytes by how much less the device stores than the spans show, because of compression
  */
-@Internal
 public record MirrorSpace(
         MirrorId mirror,
         boolean counted,
@@ -26,7 +24,6 @@ public record MirrorSpace(
     /**
      * The bytes that belong to exactly the numbers from {@code first} to {@code last}, inclusive.
      */
-    @Internal
     public record Span(int first, int last, long bytes) {}
 
     /** Copies the lists, and checks the spans. */

@@ -1,12 +1,9 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * What a server demands of NBD clients on TCP.
  *
  * @param tlsRequired whether it refuses clients without TLS
  * @param open whether a client without a certificate may read volumes of any name
  */
-@Internal
 public record NbdSecurity(boolean tlsRequired, boolean open) {}

@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /** The kind of a cluster event. Each constant lists the {@link NewsRow} fields that it uses. */
 public enum NewsKind {
     /** A volume was created. Fields: volume, count (its size in bytes). */
@@ -140,58 +138,44 @@ public enum NewsKind {
      * A restore drill succeeded. Fields: volume (its schedule's first volume), count (the number of
      * volumes), other (the runner), text (the store).
      */
-    @Internal
     DRILL_SUCCEEDED,
     /** A restore drill failed. Fields: as for {@link #DRILL_SUCCEEDED}, but text is the error. */
-    @Internal
     DRILL_FAILED,
     /** A selector was created or changed. Fields: other (its labels), text (its purpose). */
-    @Internal
     SELECTOR_SET,
     /** A selector was removed. Fields: other (its labels), text (its purpose). */
-    @Internal
     SELECTOR_REMOVED,
     /**
      * A volume no longer matches a selector. Fields: volume, other (the selector's labels), text
      * (its purpose).
      */
-    @Internal
     SELECTOR_UNMATCHED,
     /**
      * A replication group was created or deleted, has another role or a split brain, or has dropped
      * points for space. Fields: volume (its first), other (its name), text.
      */
-    @Internal
     REPLICATION_CHANGED,
     /** A deleted volume came back. Fields: volume (its present name), count (its id). */
-    @Internal
     VOLUME_UNDELETED,
     /**
      * A deleted volume can no longer be undeleted. Fields: volume, count (its id), text (why,
      * unless a user asked).
      */
-    @Internal
     VOLUME_PURGED,
     /** A volume's delete protection was turned on. Field: volume. */
-    @Internal
     VOLUME_PROTECTED,
     /** A volume's delete protection was turned off. Field: volume. */
-    @Internal
     VOLUME_UNPROTECTED,
     /** The machines or the join tokens changed. Field: text. */
-    @Internal
     MACHINES_CHANGED,
     /** The key of an NVMe host was created, rotated, confirmed or removed. Field: text. */
-    @Internal
     HOST_KEY_CHANGED,
     /** A backup store was registered, changed or removed. Field: text. */
-    @Internal
     STORE_CHANGED,
     /**
      * A volume stopped reading from its external source. Fields: volume, other (copied or
      * abandoned), text (the source's description).
      */
-    @Internal
     SOURCE_ENDED;
 
     /** Whether the field "other" has the name of the token that made the change, if one did. */

@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * A cluster event, as {@code ashlar events} shows it, stored as a row of the table "news". It holds
  * fields instead of a formatted message, because metadata peers of different versions must write
@@ -22,7 +20,7 @@ public record NewsRow(
         String text) {
 
     /** Begins the last part of a text, if that names who has taken the space of a device. */
-    @Internal public static final String SPACE_USERS = " (space taken by ";
+    public static final String SPACE_USERS = " (space taken by ";
 
     /**
      * Returns the size that counts towards the table's limit. The formula must be the same in every

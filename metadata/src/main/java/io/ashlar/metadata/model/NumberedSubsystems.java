@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SubsystemNqn;
@@ -13,7 +12,6 @@ import io.ashlar.metadata.model.Publications.Publication;
  * <p>The record is a suffix of the stored node name ({@link StoredNode}). A server of an earlier
  * release would otherwise admit the host under the NQN of an ended publication.
  */
-@Internal
 public final class NumberedSubsystems {
 
     private NumberedSubsystems() {}

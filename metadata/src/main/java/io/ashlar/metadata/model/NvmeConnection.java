@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * A host's live I/O controller for one subsystem, as its server reports it.
  *
@@ -11,7 +9,6 @@ import io.ashlar.common.api.Internal;
  * @param tls whether it is encrypted
  * @param previousKey whether the host has proved a key that is being replaced
  */
-@Internal
 public record NvmeConnection(
         HostSubsystem subsystem,
         boolean accessible,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
  * on where mirrors are placed and which servers are draining, but not on the lease, on in-sync
  * sets, or on which servers are up.
  */
-@Internal
 public final class NvmePaths {
 
     /** The number of paths that a host gets, if enough servers listen for NVMe. */

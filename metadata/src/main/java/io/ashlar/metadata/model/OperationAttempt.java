@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.UUID;
 
 /**
@@ -8,5 +7,4 @@ import java.util.UUID;
  *
  * @param attempt the attempt's number, from 1
  */
-@Internal
 public record OperationAttempt(UUID operation, long attempt) {}

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.UUID;
  * @param result opaque text of at most {@link #MAX_RESULT_BYTES} in UTF-8
  * @param error the reason why it failed; while it runs, the mark of a cancellation
  */
-@Internal
 public record OperationRow(
         UUID id,
         long token,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 
@@ -23,13 +22,11 @@ public record Origin(VolumeId volume, SnapshotId snapshot, int generation) {
      * Returns the origin of a volume that reads from an external source. It names the volume
      * itself, and no snapshot has its id, so an earlier release finds no parent and waits.
      */
-    @Internal
     public static Origin external(VolumeId volume) {
         return new Origin(volume, new SnapshotId(volume.value()), 0);
     }
 
     /** Whether this stands for a backup or an NBD export, and not for a snapshot. */
-    @Internal
     public boolean isExternal() {
         return generation == 0;
     }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 
@@ -12,7 +11,6 @@ import io.ashlar.common.id.ServerId;
  * @param lacksAuthentication see {@link NvmeConnection#lacksAuthentication}
  * @param tls whether it is encrypted
  */
-@Internal
 public record PathCondition(
         ServerId server,
         HostPort address,
@@ -23,7 +21,6 @@ public record PathCondition(
         boolean tls) {
 
     /** The state of one path. */
-    @Internal
     public enum State {
         /** The host can use it. */
         LIVE,

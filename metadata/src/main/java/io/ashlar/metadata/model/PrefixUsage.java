@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Optional;
 
 /**
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param storedLimit the highest quota of stored bytes among the prefix's tokens; 0 for no limit
  * @param bytes empty if the space of any volume is unknown
  */
-@Internal
 public record PrefixUsage(
         String prefix,
         long volumes,
@@ -31,6 +29,5 @@ public record PrefixUsage(
      * @param snapshotData the data that snapshots refer to, counted for one mirror
      * @param recoverable the part of {@code used} in deleted volumes that can be undeleted
      */
-    @Internal
     public record Bytes(long used, long reserved, long snapshotData, long recoverable) {}
 }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ServerId;
 import java.util.List;
 
@@ -13,7 +12,6 @@ import java.util.List;
  * @param processorBusy the windows in which the process itself used much processor time
  * @param networkBusy the windows in which its links carried much data
  */
-@Internal
 public record ProbeReport(
         List<Link> links, List<Integer> delayMicros, int processorBusy, int networkBusy) {
 
@@ -35,7 +33,6 @@ public record ProbeReport(
      * @param transferMicros the transfer time that the fastest large probe had or exceeded in
      *     {@link ProbeWindows#PERSISTENT} windows; 0 if there are fewer
      */
-    @Internal
     public record Link(
             ServerId server,
             long nonce,

@@ -1,13 +1,11 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.time.Duration;
 
 /**
  * The windows of time in which servers record their probes. A history is a bit mask with one bit
  * for each window. Bit 0 is the current window.
  */
-@Internal
 public final class ProbeWindows {
 
     public static final Duration LENGTH = Duration.ofSeconds(5);

@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * A condition that needs an operator's attention. The constants name only some of the kinds.
  *
@@ -61,7 +59,6 @@ public record Problem(String kind, String subject, String message) {
     public static final String MAINTENANCE_EXPIRED = "maintenance-expired";
 
     /** Whether it is of this kind. */
-    @Internal
     public boolean is(ProblemKind wanted) {
         return kind.equals(wanted.id());
     }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.Remedy.Action;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,7 +9,6 @@ import java.util.stream.Stream;
  * a constant here, the code in {@code catalog.health} that finds it, and an alert rule. The
  * commands, the API, the console and the metrics then show it.
  */
-@Internal
 public enum ProblemKind {
     DEGRADED(
             "degraded",

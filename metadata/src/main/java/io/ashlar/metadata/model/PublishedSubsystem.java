@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.PublicationNqn;
 import java.util.List;
 
@@ -10,7 +9,6 @@ import java.util.List;
  * @param ports up to three servers through which the host should connect, best first
  * @param requiresAuthentication whether the publication does
  */
-@Internal
 public record PublishedSubsystem(
         PublicationNqn nqn, List<NvmePort> ports, boolean requiresAuthentication) {
 

@@ -1,12 +1,9 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * Provisioned bytes and a number of volumes: either a token's limits, where 0 means no limit, or
  * what the volumes under its prefix use.
  */
-@Internal
 public record Quota(long bytes, long volumes) {
 
     /** No limits, or no usage. */

@@ -1,10 +1,8 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Comparator;
 
 /** The position of a receipt among those of its token, which are numbered consecutively. */
-@Internal
 public record ReceiptNumber(long token, long number) implements Comparable<ReceiptNumber> {
 
     private static final Comparator<ReceiptNumber> ORDER =

@@ -1,9 +1,6 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /** The numbers of a token's stored receipts, from {@code first} to before {@code next}. */
-@Internal
 public record ReceiptRange(long first, long next) {
 
     /** The range of a token without receipts. */

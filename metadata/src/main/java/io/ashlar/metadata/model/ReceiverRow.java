@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.UUID;
 
 /**
@@ -12,7 +11,6 @@ import java.util.UUID;
  * @param sealed whether the settings are encrypted with the cluster's sealing key
  * @param testsRequested the number of test messages that operators have asked for
  */
-@Internal
 public record ReceiverRow(
         String name,
         UUID id,

@@ -1,9 +1,6 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /** A {@link DeletedVolume} as lists show it. Times are in ms since 1970. */
-@Internal
 public record RecoverableVolume(VolumeRow row, long deletedMillis, long expiresMillis) {
 
     /** Returns {@code NAME~ID}. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ShellWord;
 import java.util.Iterator;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
  * therefore also how a remedy is transferred: {@link #toString} writes it, and {@link #allIn} reads
  * it. A message that may quote text from elsewhere must first pass {@link #keepOnlyLast}.
  */
-@Internal
 public record Remedy(Action action, List<String> arguments) {
 
     private static final Pattern PARAMETER = Pattern.compile("NAME|NUMBER|PATH");

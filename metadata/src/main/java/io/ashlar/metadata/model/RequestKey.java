@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.UUID;
 
 /**
@@ -8,5 +7,4 @@ import java.util.UUID;
  *
  * @param fingerprint a hash of the request, which detects a key that is reused for another request
  */
-@Internal
 public record RequestKey(UUID id, long fingerprint) {}

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /**
@@ -9,7 +8,6 @@ import java.util.List;
  * @param ids the id of the volume, schedule or job; for snapshots, a volume id and a snapshot id
  *     for each
  */
-@Internal
 public record RequestResult(Kind kind, List<Long> ids) {
 
     /** The result of a command that is answered with {@code Done}. */

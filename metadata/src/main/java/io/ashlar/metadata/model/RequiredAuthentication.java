@@ -1,10 +1,8 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.Publications.Publication;
 
 /** Records which publications admit their NVMe host only after it has authenticated. */
-@Internal
 public final class RequiredAuthentication {
 
     private RequiredAuthentication() {}

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,7 +14,6 @@ import java.util.stream.Stream;
  * @param failure why the attempt has stopped; empty if it has not reported that
  * @param checkpoint where a further attempt may continue
  */
-@Internal
 public record RewriteProgress(
         long version,
         Phase phase,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.Optional;
 import java.util.UUID;
@@ -20,7 +19,6 @@ import java.util.UUID;
  * @param owner the process that makes this attempt, for display
  * @param updatedAtMillis the leader's clock at the attempt's last heartbeat, in ms since 1970
  */
-@Internal
 public record RewriteRow(
         VolumeId volume,
         UUID id,

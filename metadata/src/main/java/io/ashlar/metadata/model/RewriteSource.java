@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Locale;
 
 /**
@@ -15,7 +14,6 @@ import java.util.Locale;
  * @param keyFile the path of the file with a backup store's key; empty if there is none
  * @param skipUnreadable whether the damaged blocks of a backup become zeros
  */
-@Internal
 public record RewriteSource(
         Kind kind,
         String name,

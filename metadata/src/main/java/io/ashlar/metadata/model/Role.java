@@ -1,9 +1,6 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /** What an API token may do. Each role from {@link #VIEWER} on includes the ones before it. */
-@Internal
 public enum Role {
     /** May only pull the replication groups that are offered to its remote. */
     REPLICATION,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,20 +16,18 @@ import java.util.Map;
 public record RunnerRow(long id, String name, long job) {
 
     /** After this time, a run no longer makes other jobs wait. */
-    @Internal public static final Duration LONG_RUN = Duration.ofMinutes(10);
+    public static final Duration LONG_RUN = Duration.ofMinutes(10);
 
     /**
      * Returns the id of the other session that a runner may have. A runner opens a second session
      * while its run waits for a store, so that it can take a job for another store, and during a
      * {@linkplain #LONG_RUN long run}.
      */
-    @Internal
     public static long partnerOf(long id) {
         return id ^ (1L << 52);
     }
 
     /** Returns one row for each process. Of a runner's two sessions, it prefers one with a job. */
-    @Internal
     public static List<RunnerRow> processes(List<RunnerRow> sessions) {
         Map<Long, RunnerRow> processes = new LinkedHashMap<>();
         for (RunnerRow row : sessions) {

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -21,7 +20,6 @@ import java.util.Set;
  * @param timeZone a name such as {@code Europe/Berlin}
  * @param weekday the day from which periods are counted, such as {@code sunday}
  */
-@Internal
 public record ScheduleCalendar(String timeZone, String weekday) {
     /** What a schedule without a calendar uses. */
     public static final ScheduleCalendar DEFAULT = new ScheduleCalendar("UTC", "monday");

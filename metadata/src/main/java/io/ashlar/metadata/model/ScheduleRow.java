@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
@@ -49,7 +48,6 @@ public record ScheduleRow(
         return recurrence().next(now);
     }
 
-    @Internal
     public Recurrence recurrence() {
         return new Recurrence(every, atSeconds);
     }
@@ -90,7 +88,6 @@ public record ScheduleRow(
     }
 
     /** Returns a copy with one more volume. */
-    @Internal
     public ScheduleRow including(VolumeId volume) {
         return new ScheduleRow(
                 id,

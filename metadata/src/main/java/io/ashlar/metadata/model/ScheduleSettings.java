@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import java.time.Duration;
 import java.util.Comparator;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  * @param drillEvery the interval between the restore drills of a backup schedule
  * @param calendar empty for UTC and Monday
  */
-@Internal
 public record ScheduleSettings(
         Recurrence recurrence,
         int keep,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ShellWord;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -9,7 +8,6 @@ import java.util.stream.Collectors;
  * A row of the selectors table. A selector gives a schedule to each volume that has all its labels.
  * No two selectors have the same labels and the same {@linkplain ScheduleSettings#purpose purpose}.
  */
-@Internal
 public record SelectorRow(long id, Map<String, String> labels, ScheduleSettings settings) {
 
     /** The maximum number of selectors. */

@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * A selector, and the numbers of its volumes. The first four numbers add up to all that match.
  *
@@ -11,7 +9,6 @@ import io.ashlar.common.api.Internal;
  * @param blocked those that cannot get the schedule
  * @param failing those whose derived schedule had an error in its last run
  */
-@Internal
 public record SelectorStatus(
         SelectorRow row, long scheduled, long own, long waiting, long blocked, long failing) {
 

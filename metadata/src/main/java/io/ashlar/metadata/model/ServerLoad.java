@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import java.util.List;
@@ -40,7 +39,6 @@ import java.util.function.Consumer;
  * @param kubernetes the problems that the CSI driver has found. They are never sent: the leader
  *     adds them from the driver's reports
  */
-@Internal
 public record ServerLoad(
         List<DeviceLatency> devices,
         List<MirrorSize> mirrors,
@@ -77,12 +75,10 @@ public record ServerLoad(
      * @param readMicros the mean latency of the reads; 0 if there were none
      * @param writeMicros the mean latency of the writes; 0 if there were none
      */
-    @Internal
     public record DeviceLatency(
             DeviceId device, long reads, long readMicros, long writes, long writeMicros) {}
 
     /** The space that a mirror occupies on its device. */
-    @Internal
     public record MirrorSize(MirrorId mirror, long allocatedBytes) {}
 
     /** Copies the lists. */

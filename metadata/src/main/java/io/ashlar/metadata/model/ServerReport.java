@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.DeviceId;
@@ -186,7 +185,6 @@ public record ServerReport(
     }
 
     /** Whether the server has this master key, under any name. */
-    @Internal
     public boolean has(MasterId master) {
         return masterKeys.stream().anyMatch(id -> id.print().equals(master.print()));
     }

@@ -1,11 +1,9 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.Map;
 
 /** A volume's settings that are not in its own row, and differ from their defaults. */
-@Internal
 public record SettingsRow(VolumeId volume, Map<String, String> settings) {
 
     /** Returns the feature level that a metadata peer needs to store these values. */

@@ -1,10 +1,8 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.time.Duration;
 
 /** The limits for slow devices that the leader, the coordinators and the diagnosis share. */
-@Internal
 public final class SlowDeviceLimits {
 
     /** No device with a lower latency is slow, and no client waits longer for one that is. */

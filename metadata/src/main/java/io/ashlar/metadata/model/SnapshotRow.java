@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
@@ -98,7 +97,6 @@ public record SnapshotRow(
     }
 
     /** Whether the row is from an abridged view, and lacks its points after the first. */
-    @Internal
     public boolean isAbridged() {
         return cuts instanceof ExtentCuts.Abridged;
     }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /**
@@ -13,7 +12,6 @@ import java.util.List;
  * @param position the offset up to which the background copy has fetched
  * @param samples the blocks of an NBD export that show whether it has changed
  */
-@Internal
 public record SourceProgress(
         boolean connected,
         String failure,
@@ -28,7 +26,6 @@ public record SourceProgress(
     private static final int MAX_FAILURE_BYTES = 1000;
 
     /** The first 8 bytes of the SHA-256 of a block, salted with the source's id. */
-    @Internal
     public record Sample(long block, long hash) {}
 
     /** Copies the lists, and shortens the failure to one line. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +16,6 @@ import java.util.stream.IntStream;
  * @param storedBytes the space that is reserved for it, which compression may reduce
  * @param version the number of changes of this row
  */
-@Internal
 public record SourceRow(
         VolumeId volume,
         UUID id,
@@ -36,7 +34,6 @@ public record SourceRow(
      *
      * @param token the secret with which the runner identifies itself to the coordinator
      */
-    @Internal
     public record Claim(long runner, UUID token) {}
 
     /** Copies the lists. */

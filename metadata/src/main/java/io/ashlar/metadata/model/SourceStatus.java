@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param coordinator the NBD address of the volume's lease holder, if that is alive
  * @param epoch the epoch of the volume's lease
  */
-@Internal
 public record SourceStatus(
         SourceRow row,
         State state,
@@ -24,7 +22,6 @@ public record SourceStatus(
         long epoch) {
 
     /** The states of a source. */
-    @Internal
     public enum State {
         /** No runner serves it yet. Reads of data that has not been copied wait. */
         WAITING,

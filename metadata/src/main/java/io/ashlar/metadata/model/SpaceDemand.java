@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
@@ -16,7 +15,6 @@ import java.util.List;
  * @param fileSystemFull its devices that cannot grow to their capacity, because their file system
  *     is full
  */
-@Internal
 public record SpaceDemand(
         List<Flatten> flattens, List<RefusedCopy> refused, List<DeviceId> fileSystemFull) {
 
@@ -35,7 +33,6 @@ public record SpaceDemand(
      * @param bytesByExtent the bytes that it has yet to copy into each extent
      * @param running whether the leader has granted it the space
      */
-    @Internal
     public record Flatten(VolumeId volume, List<Long> bytesByExtent, boolean running) {
 
         /** Copies the list. */
@@ -49,7 +46,6 @@ public record SpaceDemand(
      *
      * @param first whether the mirror is new, as opposed to catching up after an absence
      */
-    @Internal
     public record RefusedCopy(MirrorId mirror, boolean first) {}
 
     /** Copies the lists. */

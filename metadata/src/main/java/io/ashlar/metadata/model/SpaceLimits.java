@@ -1,14 +1,11 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * The levels of free space that cause a warning or limit background work on a device, from the
  * highest to the lowest. The metadata leader and the servers use the same values.
  *
  * @param usableBytes the device's used and free space together
  */
-@Internal
 public record SpaceLimits(long usableBytes) {
 
     /** With less free space, a device refuses the largest piece of a write: 1 MiB and a header. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.util.Optional;
  *
  * @param target the mirror of a repair, resync or move; empty for a flatten
  */
-@Internal
 public record StalledCopy(VolumeId volume, Optional<MirrorId> target) {
     /** Longer than a resync waits for a slow mirror or for a retiring one. */
     public static final Duration LIMIT = Duration.ofMinutes(15);

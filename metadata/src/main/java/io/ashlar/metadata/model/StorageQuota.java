@@ -1,7 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * A token's limits on what the volumes under its prefix store. 0 means no limit.
  *
@@ -9,7 +7,6 @@ import io.ashlar.common.api.Internal;
  * @param snapshots limits the number of snapshots
  * @param snapshotBytes limits {@link PrefixUsage.Bytes#snapshotData}
  */
-@Internal
 public record StorageQuota(long storedBytes, long snapshots, long snapshotBytes) {
 
     /** No limits. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ShellWord;
 import java.util.Optional;
 
@@ -9,7 +8,6 @@ import java.util.Optional;
  * store:NAME} for a registered store, and {@code kit:PATH} for a recovery kit. A process of an
  * earlier release finds no such file and fails, so it never works without the key.
  */
-@Internal
 public final class StoreReference {
     private static final String STORE = "store:";
     private static final String KIT = "kit:";

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,7 +11,6 @@ import java.util.stream.Stream;
  * @param location a directory or {@code s3://BUCKET/PREFIX}, which no other row has
  * @param keyId identifies the store's key without revealing it; empty if the store has none
  */
-@Internal
 public record StoreRow(String name, String location, String keyId, String sealed, String kitFile) {
     public static final int MAX_STORES = 64;
 

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.UUID;
 
 /**
@@ -9,7 +8,6 @@ import java.util.UUID;
  * @param starter the id that the caller who started the latest attempt chose
  * @param volumeId the id of the volume that had the name at the first attempt; 0 if none had
  */
-@Internal
 public record StoredOperation(OperationRow row, UUID starter, long volumeId) {
 
     /** Returns a copy with this row. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -12,7 +11,6 @@ import java.util.stream.Stream;
  * The labels in which Ashlar keeps state. The command line and the API refuse to change them. Add
  * none: new state belongs in a {@link VolumeSetting} or a table.
  */
-@Internal
 public enum SystemLabel {
     /** Stores {@link VolumeSetting#COMPRESSION}. */
     COMPRESSION("ashlar.io/compression"),

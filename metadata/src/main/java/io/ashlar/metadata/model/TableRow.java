@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -47,35 +46,27 @@ public sealed interface TableRow {
     record Backup(BackupRow row) implements TableRow {}
 
     /** A row of the drills table. */
-    @Internal
     record Drill(DrillRow row) implements TableRow {}
 
     /** A row of the table of registered backup stores. */
-    @Internal
     record Store(StoreRow row) implements TableRow {}
 
     /** A row of the table of receivers of notifications. */
-    @Internal
     record Receiver(ReceiverRow row) implements TableRow {}
 
     /** The external source of a volume. */
-    @Internal
     record Source(SourceRow row) implements TableRow {}
 
     /** A row of the table of calendars. */
-    @Internal
     record Calendar(long schedule, ScheduleCalendar calendar) implements TableRow {}
 
     /** A row of the rewrites table. */
-    @Internal
     record Rewrite(RewriteRow row) implements TableRow {}
 
     /** A row of the selectors table. */
-    @Internal
     record Selector(SelectorRow row) implements TableRow {}
 
     /** A row of the table of the volumes that match a selector. */
-    @Internal
     record Selected(SelectedVolume row) implements TableRow {}
 
     /**
@@ -86,38 +77,29 @@ public sealed interface TableRow {
     record Request(UUID request, VolumeId made) implements TableRow {}
 
     /** A row of the table of protected jobs. */
-    @Internal
     record ProtectedJob(long job) implements TableRow {}
 
     /** A row of the table of snapshots' labels. */
-    @Internal
     record LabelledSnapshot(SnapshotLabels row) implements TableRow {}
 
     /** A row of the table of NVMe hosts' keys. */
-    @Internal
     record HostKey(HostKeyRow row) implements TableRow {}
 
     /** A row of the table of adopted identities. */
-    @Internal
     record Identity(IdentityRow row) implements TableRow {}
 
     /** A row of the table of remotes. */
-    @Internal
     record Remote(RemoteRow row) implements TableRow {}
 
     /** A row of the table of replication groups. */
-    @Internal
     record Replication(ReplicationRow row) implements TableRow {}
 
     /** A row of the table of deleted volumes. */
-    @Internal
     record Deleted(DeletedVolume row) implements TableRow {}
 
     /** A row of the table of volumes' settings. */
-    @Internal
     record Settings(SettingsRow row) implements TableRow {}
 
     /** The cluster's settings for deletion. */
-    @Internal
     record Deletion(DeletionSettings row) implements TableRow {}
 }

@@ -1,11 +1,9 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Comparator;
 import java.util.UUID;
 
 /** The key of a token's receipt or operation. Ids sort as unsigned numbers, as they are stored. */
-@Internal
 public record TokenKey(long token, UUID id) implements Comparable<TokenKey> {
 
     private static final Comparator<TokenKey> ORDER =

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import java.util.Optional;
 
 /**
@@ -13,7 +12,6 @@ import java.util.Optional;
  * @param quota the limits on all volumes under the prefix, whoever created them
  * @param storage the limits on what those volumes store, if there are any
  */
-@Internal
 public record TokenRow(
         long id,
         String name,

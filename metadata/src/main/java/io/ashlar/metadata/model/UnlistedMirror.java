@@ -1,13 +1,11 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 
 /** A mirror that exists on a device, although the tables no longer list it. */
-@Internal
 public record UnlistedMirror(MirrorId mirror, VolumeId volume, ExtentId extent, DeviceId device) {
 
     /** The maximum number of mirrors in one query. */

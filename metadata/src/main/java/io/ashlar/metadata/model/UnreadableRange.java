@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.VolumeId;
 
@@ -11,7 +10,6 @@ import io.ashlar.common.id.VolumeId;
  * @param offset the start of a byte range of the volume that contains an unreadable block
  * @param inherited whether the data belongs to the parent snapshot, so that only a flatten needs it
  */
-@Internal
 public record UnreadableRange(VolumeId volume, long offset, long length, boolean inherited) {
 
     /** Describes the problem and its remedy. */

@@ -1,9 +1,6 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /** Checks on text that callers store in the tables. */
-@Internal
 public final class Utf8 {
 
     private Utf8() {}

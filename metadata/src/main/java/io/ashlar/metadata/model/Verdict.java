@@ -1,9 +1,6 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
-
 /** An answer that may be unknown, from the best to the worst. */
-@Internal
 public enum Verdict {
     YES,
     UNKNOWN,

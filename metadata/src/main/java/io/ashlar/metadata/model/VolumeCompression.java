@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.Locale;
@@ -10,7 +9,6 @@ import java.util.Map;
  * Whether devices compress a volume's blocks. The setting is a label, so exports, backups and ETags
  * include it.
  */
-@Internal
 public enum VolumeCompression {
     /** New blocks stay plain. Those that were compressed stay so until they are overwritten. */
     OFF,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import java.util.Optional;
  * @param faults the most severe first
  * @param tolerance empty if the volume is unavailable, or if a report that it depends on is missing
  */
-@Internal
 public record VolumeCondition(
         VolumeId volume,
         int inSync,

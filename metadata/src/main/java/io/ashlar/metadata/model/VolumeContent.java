@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.Map;
 
@@ -11,6 +10,5 @@ import java.util.Map;
  * @param dataBytes the data that it stores itself, counted for one mirror; -1 while that is unknown
  * @param settings those of its {@link SettingsRow}
  */
-@Internal
 public record VolumeContent(
         VolumeId id, String parent, long dataBytes, Map<String, String> settings) {}

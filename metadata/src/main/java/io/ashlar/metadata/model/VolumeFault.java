@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Remedy.Action;
@@ -17,7 +16,6 @@ import java.util.stream.Collectors;
  * @param mirrors the mirrors concerned, for the kinds that say so
  * @param subject the snapshot, master key, replication group or blocks concerned, if any
  */
-@Internal
 public record VolumeFault(
         Kind kind, List<ServerId> servers, List<MirrorId> mirrors, String subject) {
 

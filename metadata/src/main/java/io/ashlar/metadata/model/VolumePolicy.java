@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.WrappedKey;
 import java.util.Optional;
 import java.util.UUID;
@@ -65,7 +64,6 @@ public record VolumePolicy(
     }
 
     /** Returns a copy with these rate limits. */
-    @Internal
     public VolumePolicy withLimits(VolumeLimits other) {
         return new VolumePolicy(
                 mirrors, minInSync, other, key, deviceClass, strictZones, minCopies);

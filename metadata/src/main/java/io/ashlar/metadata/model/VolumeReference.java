@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,7 +12,6 @@ import java.util.regex.Pattern;
  *
  * @param name the name that the volume had last
  */
-@Internal
 public record VolumeReference(String name, VolumeId id) {
 
     private static final Pattern FORM = Pattern.compile("([^~]+)~([1-9]\\d{0,17})");

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -223,13 +222,11 @@ public record VolumeRow(
     }
 
     /** Returns the parent snapshot of a clone. An external source is none. */
-    @Internal
     public Optional<Origin> parent() {
         return origin.filter(from -> !from.isExternal());
     }
 
     /** Whether the volume still reads from a {@link SourceRow backup or NBD export}. */
-    @Internal
     public boolean hasSource() {
         return origin.filter(Origin::isExternal).isPresent();
     }
@@ -264,7 +261,6 @@ public record VolumeRow(
      * Whether the volume is a {@link DeletedVolume}, which keeps all its data. It becomes {@link
      * #deleted} only when it is purged.
      */
-    @Internal
     public boolean recoverable() {
         return !deleted
                 && !publications.rows().isEmpty()
@@ -272,7 +268,6 @@ public record VolumeRow(
     }
 
     /** Whether the volume exists for its users: it is neither deleted nor recoverable. */
-    @Internal
     public boolean live() {
         return !deleted && !recoverable();
     }
@@ -389,7 +384,6 @@ public record VolumeRow(
      * Returns the name in its mirror labels. That marks a replica, whose content may be incomplete,
      * for a rebuild of lost tables.
      */
-    @Internal
     public String nameOnDevices() {
         return name
                 + (publications.of(ReplicationRow.NODE).isPresent()

@@ -1,10 +1,8 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.VolumeId;
 
 /** A key of the index from volumes to their snapshot schedules and backup schedules. */
-@Internal
 public record VolumeSchedule(VolumeId volume, long schedule) implements Comparable<VolumeSchedule> {
 
     @Override

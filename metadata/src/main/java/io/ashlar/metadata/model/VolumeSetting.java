@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -15,7 +14,6 @@ import java.util.stream.Stream;
  * and console fields are generated from these declarations. A new setting uses {@link
  * Storage#TABLE}.
  */
-@Internal
 public enum VolumeSetting {
     /** A replica gets it only at its creation, because its cluster may choose another number. */
     MIRRORS(

@@ -10,7 +10,6 @@ import static io.ashlar.metadata.model.VolumeSetting.MIN_IN_SYNC;
 import static io.ashlar.metadata.model.VolumeSetting.MIRRORS;
 import static io.ashlar.metadata.model.VolumeSetting.STRICT_ZONES;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.VolumeSetting.Storage;
@@ -29,7 +28,6 @@ import java.util.stream.Collectors;
  * The values of some settings: those that a volume has, or those that a user has given. Every
  * method refuses an invalid value with {@code INVALID}.
  */
-@Internal
 public record VolumeSettings(Map<VolumeSetting, Object> values) {
 
     public static final VolumeSettings NONE = new VolumeSettings(Map.of());

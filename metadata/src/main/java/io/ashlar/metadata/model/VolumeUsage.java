@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.Optional;
  * @param snapshotCount its snapshots, including deleted ones that clones keep
  * @param bytes empty until an in-sync mirror of each extent has been reported
  */
-@Internal
 public record VolumeUsage(
         VolumeId id,
         String name,
@@ -36,7 +34,6 @@ public record VolumeUsage(
      *     what clones keep, and includes deleted parents that nothing else keeps
      * @param saved the part of {@code used} that compression saves
      */
-    @Internal
     public record Bytes(long data, long used, long snapshots, long frees, long saved) {}
 
     /**
@@ -44,7 +41,6 @@ public record VolumeUsage(
      *
      * @param deleted whether only clones keep it
      */
-    @Internal
     public record Snapshot(
             SnapshotId id, String name, boolean deleted, Optional<SnapshotBytes> bytes) {}
 
@@ -54,7 +50,6 @@ public record VolumeUsage(
      * @param data its content, counted for one mirror
      * @param frees what deleting only this snapshot frees on all mirrors
      */
-    @Internal
     public record SnapshotBytes(long data, long frees) {}
 
     /** Copies the list. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.TreeMap;
  * The identity and settings of a volume, on which a change can be made conditional. Its data,
  * snapshots, publications and health are not part of it.
  */
-@Internal
 public record VolumeVersion(
         VolumeId id, String name, long sizeBytes, VolumePolicy policy, Map<String, String> labels) {
     /** Copies and sorts the labels. */

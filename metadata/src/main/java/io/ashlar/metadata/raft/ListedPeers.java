@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
  * @param group the members of the metadata group
  * @param candidates the peer of each machine, whether it is in the group or a standby
  */
-@Internal
 public record ListedPeers(List<HostPort> group, List<PeerAddress> candidates) {
 
     /** Reads the current state of the TLS directory. */

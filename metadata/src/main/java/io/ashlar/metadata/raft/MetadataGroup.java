@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import java.util.EnumSet;
@@ -49,7 +48,6 @@ public final class MetadataGroup {
      * Returns the software version of each of these peers that answers within 4 s. It is the empty
      * string for a peer of a release that reports none.
      */
-    @Internal
     public Map<HostPort, String> versions(List<HostPort> peers) {
         return admin.versions(peers);
     }

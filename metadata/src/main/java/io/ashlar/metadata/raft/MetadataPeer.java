@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.ListenFailure;
 import io.ashlar.common.error.ErrorCode;
@@ -133,7 +132,6 @@ public final class MetadataPeer implements AutoCloseable {
      *
      * @throws StorageException {@code INVALID} if the list of machines lacks this peer
      */
-    @Internal
     public static MetadataPeer startAutomatic(PeerConfig config) {
         if (!ListedPeers.candidates(config.tls()).contains(config.self())) {
             throw new StorageException(
@@ -148,7 +146,6 @@ public final class MetadataPeer implements AutoCloseable {
     }
 
     /** Whether the peer of this directory has joined a group, and so keeps its log at a restart. */
-    @Internal
     public static boolean hasJoined(Path directory) {
         return !PeerDirectory.isEmpty(directory);
     }
@@ -222,7 +219,6 @@ public final class MetadataPeer implements AutoCloseable {
     }
 
     /** Returns this peer's own view of the cluster. */
-    @Internal
     public LocalPeer local() {
         return new LocalTables(duties);
     }

@@ -2,7 +2,6 @@ package io.ashlar.metadata.raft;
 
 import static java.util.stream.Collectors.joining;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import java.util.Arrays;
 import java.util.List;
@@ -63,7 +62,6 @@ public record PeerAddress(String id, HostPort address) {
     /**
      * Returns the address in {@code id@host:port}. A leader omits the ids that it does not know.
      */
-    @Internal
     public static HostPort addressOf(String name) {
         return HostPort.parse(name.substring(name.indexOf('@') + 1));
     }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.time.Duration;
@@ -100,7 +99,6 @@ public final class PeerSurvey {
     }
 
     /** Returns the peers' states once all have answered, or as they are after the timeout. */
-    @Internal
     public List<PeerState> peersWithin(Duration timeout) {
         var _ = over().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
         return peers();

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.raft;
 
 import com.codahale.metrics.Meter;
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
@@ -152,7 +151,6 @@ public final class RaftMetadataClient implements MetadataClient {
     }
 
     /** Makes this client ask for {@link AbridgedViews} from now on, and returns it. */
-    @Internal
     public RaftMetadataClient abridgingViews() {
         trailer = ByteString.copyFrom(MarkCodec.acceptingAbridgedViews());
         return this;

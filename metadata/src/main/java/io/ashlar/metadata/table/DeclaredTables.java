@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -40,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * Implements the tables of {@link Schema}, and their released accessors, with one method that opens
  * a table. A table is opened at its first use. Concurrent readers may each open it.
  */
-@Internal
 public abstract class DeclaredTables implements Tables {
 
     private final @Nullable Table<?, ?>[] opened = new Table<?, ?>[Schema.tables().size()];

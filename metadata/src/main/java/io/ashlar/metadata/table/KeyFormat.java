@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -26,7 +25,6 @@ import java.util.function.Function;
  *
  * @param <K> the key type
  */
-@Internal
 public record KeyFormat<K>(Comparator<K> order, Layout<K> layout) {
 
     // Compares unsigned, as the stored bytes do. UUID's own order is signed.

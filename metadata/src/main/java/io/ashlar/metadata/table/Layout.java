@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -10,7 +9,6 @@ import java.util.function.Function;
  *
  * @param <T> the type of the value
  */
-@Internal
 public record Layout<T>(BiConsumer<Writer, T> write, Function<Reader, T> read)
         implements RowFormat<T> {
 

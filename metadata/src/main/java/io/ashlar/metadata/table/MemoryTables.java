@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.Tally;
@@ -22,7 +21,6 @@ public final class MemoryTables extends DeclaredTables implements Tables {
     public MemoryTables() {}
 
     @Override
-    @Internal
     protected <K, V> Table<K, V> open(TableSpec<K, V> spec) {
         return new Sorted<>(new TreeMap<>(spec.key().order()));
     }

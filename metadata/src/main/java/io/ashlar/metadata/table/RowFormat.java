@@ -1,13 +1,10 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * How the rows of a table are stored: as a protobuf message, or in a fixed layout.
  *
  * @param <V> the row type
  */
-@Internal
 public sealed interface RowFormat<V> permits Layout, RowFormat.Message {
 
     /** A record that is stored as the protobuf message of the same name. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -72,7 +71,6 @@ import java.util.function.Function;
  * both made from these declarations. Names, layouts and formats are stored, and never change
  * (mapping-tables.md, "Storage format").
  */
-@Internal
 public final class Schema {
 
     private static final List<TableSpec<?, ?>> DECLARED = new ArrayList<>();

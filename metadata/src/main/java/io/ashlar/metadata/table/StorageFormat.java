@@ -1,13 +1,11 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 
 /**
  * The versions of the stored tables. The tables keep the lowest format that their rows have ever
  * required, and a release refuses to open a format that it does not know.
  */
-@Internal
 public enum StorageFormat {
     /** The format that every release reads. */
     ORIGINAL(1),

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import java.util.function.Function;
 
 /**
@@ -14,7 +13,6 @@ import java.util.function.Function;
  * @param <K> the key type
  * @param <V> the row type
  */
-@Internal
 public record TableSpec<K, V>(
         int index,
         String name,

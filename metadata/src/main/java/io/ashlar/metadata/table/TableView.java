@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ public interface TableView<K, V> {
     Optional<V> get(K key);
 
     /** Returns the row with this key, which must exist. */
-    @Internal
     default V require(K key) {
         return get(key).orElseThrow();
     }

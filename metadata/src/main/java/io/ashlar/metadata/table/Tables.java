@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -44,7 +43,6 @@ import java.util.UUID;
 public interface Tables extends TablesView {
 
     @Override
-    @Internal
     default <K, V> Table<K, V> table(TableSpec<K, V> spec) {
         return (Table<K, V>) spec.accessor().apply(this);
     }

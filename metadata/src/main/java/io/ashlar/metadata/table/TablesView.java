@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -44,7 +43,6 @@ import java.util.UUID;
 public interface TablesView {
 
     /** Returns a table of {@link Schema}. A new table needs no accessor of its own. */
-    @Internal
     default <K, V> TableView<K, V> table(TableSpec<K, V> spec) {
         return spec.accessor().apply(this);
     }

@@ -4,9 +4,7 @@
  * <p>Each class checks the preconditions of its events and then writes rows. The result must be the
  * same on every peer and in every version, so this package makes no policy decisions.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -6,9 +6,7 @@
  * BalancePlanner} is a pure function of that model. {@code MoveRule} holds the conditions that
  * every move must meet, whether the balancer or an operator requests it.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.catalog.balance;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -6,9 +6,7 @@
  *
  * <p>Nothing here writes to the tables.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,9 +5,7 @@
  * differ between versions, because the log carries only the resulting events. Nothing here writes
  * to the tables.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,9 +3,7 @@
  *
  * <p>Nothing here writes to the tables.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.catalog.query;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

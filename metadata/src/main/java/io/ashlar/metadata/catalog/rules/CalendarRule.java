@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ScheduleCalendar;
@@ -12,7 +11,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads and writes the calendars of snapshot schedules and backup schedules. */
-@Internal
 public final class CalendarRule {
     private CalendarRule() {}
 

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
@@ -15,7 +14,6 @@ import java.util.stream.Stream;
  * The conditions for changes of registered backup stores. The planner and the applier both check
  * them.
  */
-@Internal
 public final class StoreRule {
     private StoreRule() {}
 

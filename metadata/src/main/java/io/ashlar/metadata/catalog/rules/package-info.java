@@ -6,9 +6,7 @@
  * <p>Some of these checks run when an event is applied. A later version must never change their
  * results, or metadata peers of different versions would diverge.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,9 +4,7 @@
  * <p>{@code SpaceOrder} has the order and all its conditions, as a pure function of the tables and
  * the servers' reports. The other classes find what a device stores, and what deleting it frees.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.catalog.space;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

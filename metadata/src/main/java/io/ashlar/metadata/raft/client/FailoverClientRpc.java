@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft.client;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.codec.MarkCodec;
@@ -67,7 +66,6 @@ public final class FailoverClientRpc implements RaftClientRpc {
     }
 
     /** Creates a transport that also tries the {@code listed} peers after a failed attempt. */
-    @Internal
     public FailoverClientRpc(
             ClientId client,
             RaftProperties properties,

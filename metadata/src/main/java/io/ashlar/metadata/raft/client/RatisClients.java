@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft.client;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.raft.protocol.ClientSettings;
 import io.ashlar.metadata.raft.protocol.Group;
@@ -22,7 +21,6 @@ import org.apache.ratis.retry.RetryPolicy;
  * closed, and finishes its calls. They also share one id, because call ids are unique in the JVM.
  * Thread-safe.
  */
-@Internal
 public final class RatisClients implements Closeable {
 
     static final int CALLS_PER_CLIENT = 500;

@@ -4,9 +4,7 @@
  * log entry that a storage server has seen, to detect a rolled-back group. Calls block the caller's
  * thread. This package does not depend on the code that runs a metadata peer.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.raft.client;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

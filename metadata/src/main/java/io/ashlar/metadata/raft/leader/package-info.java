@@ -4,9 +4,7 @@
  * leadership away from a slow disk, and logging changes in the group. Their state is in memory
  * only, and a new leader rebuilds it.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.raft.leader;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

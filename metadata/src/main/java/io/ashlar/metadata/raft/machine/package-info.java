@@ -3,9 +3,7 @@
  * log replicates them, and every peer applies them on Ratis' single updater thread. Queries run on
  * other threads, and only on a leader that has confirmed its leadership.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.raft.machine;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

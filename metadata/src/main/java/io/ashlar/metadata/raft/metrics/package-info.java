@@ -3,9 +3,7 @@
  * cluster. Each record is one sample. Its components determine the metric names, which are a stable
  * interface. A background thread takes the samples, so a scrape never waits for the tables.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.raft.metrics;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,9 +4,7 @@
  * settings. Most of them are part of the wire or disk format, so they must stay compatible with
  * earlier releases.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.raft.protocol;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,9 +3,7 @@
  * peers' commit indexes. Ratis writes the log. This package checks and repairs it before Ratis
  * starts, and adds the syncs that Ratis omits, so that a power cut loses no acknowledged entry.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.raft.storage;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

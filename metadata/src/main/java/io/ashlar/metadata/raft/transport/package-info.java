@@ -3,9 +3,7 @@
  * answers no read, a rolled-back peer or group is detected, and an entry is acknowledged only after
  * it is synced. This package also serves the storage servers' heartbeat streams on the Raft port.
  */
-@Internal
 @NullMarked
 package io.ashlar.metadata.raft.transport;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;
