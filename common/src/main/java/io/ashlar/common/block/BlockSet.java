@@ -1,6 +1,5 @@
 package io.ashlar.common.block;
 
-import io.ashlar.common.api.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -196,13 +195,11 @@ public final class BlockSet {
     }
 
     /** Returns the number of non-empty pages. */
-    @Internal
     public int pageCount() {
         return pageCount;
     }
 
     /** Returns the first non-empty page at or after {@code from}, or -1 if there is none. */
-    @Internal
     public int nextPage(int from) {
         PageGroup group = groups.get(groupOf(from));
         long later = group == null ? 0 : group.present() >>> indexOf(from);

@@ -1,12 +1,10 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
 /** Recognizes the files of the built-in certificate authority, without loading Bouncy Castle. */
-@Internal
 public final class BuiltInAuthority {
 
     /** The organization in the names of its CAs. */

@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import javax.security.auth.x500.X500Principal;
  * @param authority whether it is a CA certificate, and not the process's own
  * @param atMillis the end of its validity, in ms since 1970
  */
-@Internal
 public record CertificateExpiry(String file, boolean authority, long atMillis) {
 
     /** How long before expiry to warn. It leaves enough time to have new certificates signed. */

@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A server's key manager that sends the issuing authority too, as {@link PinnedAuthority} needs.
  */
-@Internal
 public final class ChainWithAuthority extends X509ExtendedKeyManager {
     private final X509ExtendedKeyManager keys;
     private final List<X509Certificate> authorities;

@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,7 +10,6 @@ import java.util.stream.Stream;
  *
  * @param metadata the metadata peers; empty on a host
  */
-@Internal
 public record ClusterAddresses(
         List<HostPort> metadata, List<HostPort> nbd, List<HostPort> nvme, List<HostPort> api) {
 

@@ -1,13 +1,11 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.security.Security;
 
 /**
  * Configures the JVM's DNS caches for hosts whose addresses change, such as Kubernetes pods. By
  * default the JVM keeps an address for 30 s and a failed lookup for 10 s, and gRPC adds 30 s.
  */
-@Internal
 public final class DnsCache {
 
     private static final String TTL = "networkaddress.cache.ttl";

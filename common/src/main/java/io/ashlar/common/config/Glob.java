@@ -1,14 +1,11 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * A pattern in which {@code *} matches zero or more characters. In the worst case, matching takes
  * time proportional to the pattern's length times the text's length. A regular expression is not
  * used, because clients choose the text, and backtracking can take time exponential in the number
  * of stars.
  */
-@Internal
 public record Glob(String pattern) {
 
     public boolean matches(String text) {

@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.security.PublicKey;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  * @param api the address of a member's management API, if it has one
  * @param volumes the patterns of the volumes that a host may use
  */
-@Internal
 public record Machine(
         String name,
         Role role,

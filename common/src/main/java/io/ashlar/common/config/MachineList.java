@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import java.util.stream.Stream;
  * @param authority the fingerprint of the cluster CA's key
  * @param lifetimeMillis how long a machine's certificate is valid
  */
-@Internal
 public record MachineList(
         long version, String authority, long lifetimeMillis, List<Machine> machines) {
 

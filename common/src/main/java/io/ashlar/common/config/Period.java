@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -38,7 +37,6 @@ public record Period(long seconds) {
     }
 
     /** Like {@link #parse}, but also accepts a length of 0. */
-    @Internal
     public static long parseSeconds(String text) {
         Matcher m = FORM.matcher(text.strip());
         if (!m.matches() || !UNITS.containsKey(m.group(2))) {

@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.file.Path;
@@ -18,7 +17,6 @@ import javax.net.ssl.X509TrustManager;
  * certificate. A server must send that certificate in its chain. The chain is validated as usual,
  * and the JDK checks the host name.
  */
-@Internal
 public final class PinnedAuthority implements X509TrustManager {
     /** Begins a normalized fingerprint. */
     public static final String PREFIX = "sha256:";

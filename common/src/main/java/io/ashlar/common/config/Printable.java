@@ -1,13 +1,11 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.util.HexFormat;
 
 /**
  * Escapes the characters with which a user's text could control a terminal, or forge or reorder a
  * line. The escapes are those of JSON, so JSON keeps its meaning.
  */
-@Internal
 public final class Printable {
     private Printable() {}
 

@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -10,7 +9,6 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * from two PEM files. The files can be reloaded while connections are being made. Those in a TLS
  * directory of the built-in authority are reloaded whenever they change. Thread-safe.
  */
-@Internal
 public final class ServerCertificate implements Reloadable {
 
     private final Path certificate;

@@ -1,12 +1,10 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Writes a user's text as one word of a command that is printed for pasting into a shell. */
-@Internal
 public final class ShellWord {
 
     private static final String PLAIN = "@%+=:,./_-";

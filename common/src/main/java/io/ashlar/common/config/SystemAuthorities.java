@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * services. The Java runtime in the Debian package does not see certificates added with {@code
  * update-ca-certificates}.
  */
-@Internal
 public final class SystemAuthorities {
 
     /** The paths of the system CA bundle on Debian and Alpine, on Red Hat, and on SUSE. */

@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.file.Files;
@@ -146,7 +145,6 @@ public final class TlsFiles implements Reloadable {
     }
 
     /** Returns the directory of the files. */
-    @Internal
     public Path directory() {
         return directory;
     }
@@ -155,7 +153,6 @@ public final class TlsFiles implements Reloadable {
      * Returns when the certificates in use expire, one for each file. One that the agent renews is
      * included only if its renewal is overdue.
      */
-    @Internal
     public List<CertificateExpiry> expiries() {
         long now = System.currentTimeMillis();
         return expiries.stream()
@@ -168,19 +165,16 @@ public final class TlsFiles implements Reloadable {
     }
 
     /** Returns the current machines; empty unless the directory is of the built-in authority. */
-    @Internal
     public Optional<MachineList> machines() {
         return known.map(KnownMachines::list);
     }
 
     /** Returns this machine, if it is listed. */
-    @Internal
     public Optional<Machine> self() {
         return machines().flatMap(list -> list.withKey(ownKey));
     }
 
     /** Calls a non-blocking action after each change of {@link #machines}. */
-    @Internal
     public void onMachinesChange(Runnable action) {
         known.ifPresent(machines -> machines.onChange(action));
     }
@@ -189,7 +183,6 @@ public final class TlsFiles implements Reloadable {
      * Whether the built-in CA of a role has signed a certificate whose key is listed in that role.
      * The certificate may have expired.
      */
-    @Internal
     public boolean isListed(X509Certificate peer, Machine.Role role) {
         List<X509Certificate> signers =
                 (role == Machine.Role.MEMBER ? Stream.of(authority) : clientAuthority.stream())
@@ -202,13 +195,11 @@ public final class TlsFiles implements Reloadable {
     }
 
     /** Whether the machine of a certificate that this process once accepted has been removed. */
-    @Internal
     public boolean revoked(Certificate peer) {
         return known.isPresent() && known.get().revoked(peer.getPublicKey());
     }
 
     /** Whether the other side of an established or resumed TLS session has been removed. */
-    @Internal
     public boolean revokedPeer(SSLSession session) {
         try {
             return revoked(session.getPeerCertificates()[0]);
@@ -238,7 +229,6 @@ public final class TlsFiles implements Reloadable {
      * Like {@link #trustManager}, for a TLS context that is not rebuilt after a reload. It would
      * keep announcing the CAs of its start, and a client of a later CA would send no certificate.
      */
-    @Internal
     public X509ExtendedTrustManager trustManagerWithoutIssuers() {
         return authority.withoutIssuers();
     }

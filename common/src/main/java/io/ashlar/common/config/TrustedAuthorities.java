@@ -1,6 +1,5 @@
 package io.ashlar.common.config;
 
-import io.ashlar.common.api.Internal;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
@@ -8,7 +7,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 
 /** Builds the TLS context of a client that trusts the certificates in one PEM file. */
-@Internal
 public final class TrustedAuthorities {
     private TrustedAuthorities() {}
 

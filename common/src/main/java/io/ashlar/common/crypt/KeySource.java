@@ -1,6 +1,5 @@
 package io.ashlar.common.crypt;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
@@ -21,7 +20,6 @@ import java.util.concurrent.TimeoutException;
  * Obtains the text of keys or secrets from a private file, or from a script that prints it. A
  * script can query a key management service, so that the keys are never on disk.
  */
-@Internal
 public final class KeySource {
 
     private static final int MAX_BYTES = 1 << 20;

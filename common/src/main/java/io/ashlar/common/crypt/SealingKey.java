@@ -2,7 +2,6 @@ package io.ashlar.common.crypt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.file.Files;
@@ -22,7 +21,6 @@ import javax.crypto.spec.SecretKeySpec;
  * do not reveal them. A sealed secret is the Base64 form of a random 12-byte nonce and the
  * AES-256-GCM ciphertext. Thread-safe.
  */
-@Internal
 public final class SealingKey {
     /** The name of the key's file in the TLS directory. */
     public static final String FILE = "sealing.key";

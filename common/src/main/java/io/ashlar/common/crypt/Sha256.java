@@ -2,7 +2,6 @@ package io.ashlar.common.crypt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.api.Internal;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -27,7 +26,6 @@ public final class Sha256 {
     }
 
     /** Like {@link #hex}, for text in UTF-8. */
-    @Internal
     public static String ofText(String text) {
         return hex(text.getBytes(UTF_8));
     }

@@ -1,6 +1,5 @@
 package io.ashlar.common.file;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
@@ -29,7 +28,6 @@ public final class UnusableDirectory {
     }
 
     /** Returns a warning if root is about to create files in another user's directory. */
-    @Internal
     public static Optional<String> rootWarning(Path directory) {
         return owner(nearestExisting(directory.toAbsolutePath()))
                 .flatMap(owner ->

@@ -1,13 +1,11 @@
 package io.ashlar.common.id;
 
-import io.ashlar.common.api.Internal;
 import java.util.Optional;
 
 /**
  * The host NQNs of the machines that have joined the cluster. A machine does not choose its NQN, so
  * it cannot claim that of another host.
  */
-@Internal
 public final class MachineNqn {
 
     private static final String PREFIX = "nqn.2026-12.io.ashlar:machine:";

@@ -1,6 +1,5 @@
 package io.ashlar.common.id;
 
-import io.ashlar.common.api.Internal;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +13,6 @@ import java.util.regex.Pattern;
  * @param node the id to which the volume is published
  * @param number the number of the publication, above zero
  */
-@Internal
 public record NodeNqn(String node, long number) {
 
     private static final String PREFIX = "nqn.2026-12.io.ashlar:node:";

@@ -1,10 +1,8 @@
 package io.ashlar.common.id;
 
-import io.ashlar.common.api.Internal;
 import java.util.regex.Pattern;
 
 /** The rules for NVMe qualified names (NQNs), which identify hosts and subsystems. */
-@Internal
 public final class Nqn {
 
     /** The well-known name of the discovery subsystem. */

@@ -1,10 +1,8 @@
 package io.ashlar.common.id;
 
-import io.ashlar.common.api.Internal;
 import java.util.regex.Pattern;
 
 /** The form of the names of volumes, snapshots, backups, runners and tokens. */
-@Internal
 public final class ObjectNames {
 
     /** Describes the form, for error messages. */

@@ -1,6 +1,5 @@
 package io.ashlar.common.id;
 
-import io.ashlar.common.api.Internal;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -14,7 +13,6 @@ import java.util.regex.Pattern;
  * @param base the NQN of the volume or snapshot
  * @param number the number of the publication; 0 if the NQN does not include it
  */
-@Internal
 public record PublicationNqn(SubsystemNqn base, long number) {
 
     private static final Pattern NUMBERED = Pattern.compile("(.*):p([1-9][0-9]{0,17})");

@@ -1,7 +1,5 @@
 package io.ashlar.common.objects;
 
-import io.ashlar.common.api.Internal;
-
 /**
  * The settings of a bucket that replace those in a process's environment.
  *
@@ -11,7 +9,6 @@ import io.ashlar.common.api.Internal;
  * @param virtualHosted whether a server other than Amazon's needs the bucket in the host name
  * @param accessKey empty if each process has its own credentials, such as those of a role
  */
-@Internal
 public record BucketSettings(
         String endpoint,
         String region,

@@ -1,6 +1,5 @@
 package io.ashlar.common.objects;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.error.StorageException;
 import java.time.Instant;
 import java.util.List;
@@ -42,7 +41,6 @@ public interface ObjectStore extends AutoCloseable {
     List<Entry> list(String prefix);
 
     /** Returns any {@code most} of the {@link #directories}, or all if there are fewer. */
-    @Internal
     default List<String> someDirectories(int most) {
         return directories().stream().limit(most).toList();
     }
@@ -72,7 +70,6 @@ public interface ObjectStore extends AutoCloseable {
      * Limits the retries of a failing request to about two minutes whenever other work waits for
      * the caller. A store that does not retry ignores this.
      */
-    @Internal
     default void shortenRetriesWhile(BooleanSupplier othersWait) {}
 
     @Override

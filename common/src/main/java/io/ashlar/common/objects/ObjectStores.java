@@ -1,6 +1,5 @@
 package io.ashlar.common.objects;
 
-import io.ashlar.common.api.Internal;
 import java.net.URI;
 
 /** Opens object stores of one kind. It is loaded with {@code ServiceLoader}. */
@@ -15,7 +14,6 @@ public interface ObjectStores {
     /**
      * Opens a store with explicit settings. A kind of store that has no such settings ignores them.
      */
-    @Internal
     default ObjectStore open(URI address, BucketSettings settings) {
         return open(address);
     }

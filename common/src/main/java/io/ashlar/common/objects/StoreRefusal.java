@@ -1,6 +1,5 @@
 package io.ashlar.common.objects;
 
-import io.ashlar.common.api.Internal;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -8,7 +7,6 @@ import java.util.stream.Stream;
  * Among the causes of a failed request, shows that repeating it cannot help: the store's address,
  * credentials or permissions are wrong.
  */
-@Internal
 public final class StoreRefusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 

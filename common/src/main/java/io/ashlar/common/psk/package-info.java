@@ -7,9 +7,7 @@
  * <p>The JDK has no handshake with such keys, so the caller provides one. The records that follow
  * are encrypted here.
  */
-@Internal
 @NullMarked
 package io.ashlar.common.psk;
 
-import io.ashlar.common.api.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,5 @@
 package io.ashlar.common.time;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import java.time.Duration;
 
@@ -17,7 +16,6 @@ public final class Durations {
      *
      * @throws IllegalArgumentException if the text is malformed
      */
-    @Internal
     public static Duration parse(String text) {
         try {
             return Duration.ofSeconds(

@@ -1,11 +1,9 @@
 package io.ashlar.common.time;
 
-import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.Period;
 import java.time.Duration;
 
 /** Lets a test shorten a timeout that it would otherwise have to wait for. */
-@Internal
 public final class Timeouts {
     private Timeouts() {}
 
