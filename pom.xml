@@ -6,7 +6,7 @@
 
   <groupId>io.ashlar</groupId>
   <artifactId>ashlar</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Ashlar</name>
   <description>Distributed, mirrored block storage over NBD.</description>

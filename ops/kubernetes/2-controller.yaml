@@ -148,7 +148,7 @@ data:
               "ashlar",
               "csi-share"
             ],
-            "image": "localhost/ashlar:0.3.0",
+            "image": "localhost/ashlar:0.4.0",
             "imagePullPolicy": "IfNotPresent",
             "name": "nfs",
             "ports": [
@@ -255,7 +255,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: driver
-          image: "localhost/ashlar:0.3.0"
+          image: "localhost/ashlar:0.4.0"
           imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef:

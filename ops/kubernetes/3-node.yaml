@@ -41,7 +41,7 @@ spec:
       initContainers:
         # A failure must not stop the plugin, which reports a missing module on each pod that needs it.
         - name: load-module
-          image: "localhost/ashlar:0.3.0"
+          image: "localhost/ashlar:0.4.0"
           imagePullPolicy: IfNotPresent
           command: [sh, -c, modprobe nbd || true]
           securityContext:
@@ -52,7 +52,7 @@ spec:
               readOnly: true
       containers:
         - name: driver
-          image: "localhost/ashlar:0.3.0"
+          image: "localhost/ashlar:0.4.0"
           imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef:

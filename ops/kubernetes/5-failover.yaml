@@ -126,7 +126,7 @@ spec:
               app: ashlar-failover
       containers:
         - name: failover
-          image: "localhost/ashlar:0.3.0"
+          image: "localhost/ashlar:0.4.0"
           imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef:

@@ -1,3 +1,3 @@
 """The Cinder volume driver for Ashlar. Only the module driver imports Cinder."""
 
-__version__ = "0.3.0"
+__version__ = "0.4.0"

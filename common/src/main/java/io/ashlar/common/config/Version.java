@@ -6,7 +6,7 @@ public final class Version {
     /**
      * The version in the pom, which a test compares. It was released as a compile-time constant.
      */
-    public static final String CURRENT = "0.3.0";
+    public static final String CURRENT = "0.4.0";
 
     private Version() {}
 }
