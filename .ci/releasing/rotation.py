@@ -14,7 +14,7 @@ BUDGET_SECONDS = 15 * 60
 UNMEASURED_SECONDS = 5 * 60
 # A longer time, as measured on a busy machine, could keep a part out of every CI run.
 MAX_SECONDS = 8 * 60
-UPGRADE_STAGES = ("upgrade-tests", "older-tests")
+UPGRADE_STAGE = "upgrade-tests"
 STAGE_OF_EVERY_RUN = "mixed"
 HEADER = """\
 # The parts of the release suite that CI runs next, and the latest result of each part.
@@ -70,7 +70,7 @@ class Rotation:
 
     def needs_upgrade_test(self, part: Part, formats: str) -> bool:
         result = self.latest.get(part.name)
-        return part.stage in UPGRADE_STAGES and not (result and result.formats == formats)
+        return part.stage == UPGRADE_STAGE and not (result and result.formats == formats)
 
     def record(self, results: list[Result]) -> None:
         """Ignores results that are not new. Only the seed that failed can clear a failure."""

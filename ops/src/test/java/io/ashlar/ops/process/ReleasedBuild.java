@@ -13,7 +13,9 @@ enum ReleasedBuild {
     SECOND("72a2da16d84d76ade020a87170482e2158e1003e"),
     /** Has no compression or replication. */
     THIRD("6a9267602179578a05ae841bbc310faabd07fa04"),
-    LATEST("67cdd19543fc7cc39ffa6ef0ea9b8118e7d8e8ee");
+    /** Has no undelete, named stores or external sources. */
+    FOURTH("67cdd19543fc7cc39ffa6ef0ea9b8118e7d8e8ee"),
+    LATEST("856c2c2c3f781637eed30e57c402d24b9ce14f6a");
 
     private final String commit;
 

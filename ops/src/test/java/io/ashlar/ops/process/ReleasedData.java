@@ -25,14 +25,12 @@ final class ReleasedData {
     private static final int BYTES = 8 << 20;
     private static final List<String> VOLUMES = List.of("base", "clone", "secret");
 
-    private final ReleasedBuild release;
     private final LocalCluster cluster;
     private final Path directory;
     private final String keys;
     private final Map<String, Path> images = new LinkedHashMap<>();
 
-    private ReleasedData(ReleasedBuild release, LocalCluster cluster, Path directory, Path keys) {
-        this.release = release;
+    private ReleasedData(LocalCluster cluster, Path directory, Path keys) {
         this.cluster = cluster;
         this.directory = directory;
         this.keys = keys.toString();
@@ -46,11 +44,11 @@ final class ReleasedData {
 
     /** Uses the released command line; the cluster's servers must have these master keys. */
     static ReleasedData create(
-            ReleasedBuild release, LocalCluster cluster, Path directory, Path keys)
+            LocalCluster cluster, Path directory, Path keys)
             throws IOException {
         Files.createDirectory(directory.resolve("store"));
         Files.writeString(directory.resolve("backup.key"), "k".repeat(44));
-        ReleasedData data = new ReleasedData(release, cluster, directory, keys);
+        ReleasedData data = new ReleasedData(cluster, directory, keys);
         data.create();
         return data;
     }
@@ -77,11 +75,9 @@ final class ReleasedData {
         for (String snapshot : List.of("base@first", "base@second", "secret@first")) {
             cluster.releasedAshlar(backup("create", snapshot));
         }
-        if (release.hasTokens()) {
-            cluster.releasedAshlar("token", "create", "reader", "--role", "viewer");
+                    cluster.releasedAshlar("token", "create", "reader", "--role", "viewer");
             cluster.releasedAshlar("volume", "create", "published", "--size", BYTES + "");
             cluster.releasedAshlar("volume", "publish", "published", "--node", "node-1");
-        }
     }
 
     /** Reads every volume and snapshot through a server; returns when all mirrors are in sync. */
@@ -97,11 +93,9 @@ final class ReleasedData {
      */
     void useAfterUpgrade() throws IOException {
         assertEquals(Optional.of("2026"), cluster.volume("secret").masterKey());
-        if (release.hasTokens()) {
-            assertTrue(cluster.ashlar("token", "list").contains("reader"));
+                    assertTrue(cluster.ashlar("token", "list").contains("reader"));
             assertEquals(1, cluster.volume("published").publications().size());
             cluster.ashlar("volume", "unpublish", "published", "--node", "node-1");
-        }
         cluster.ashlar(backup("restore", "base@second", "--to", "restored"));
         copyImage("base@second", "restored");
         cluster.ashlar(backup("restore", "secret@first", "--to", "opened", "--master-key", keys));

@@ -35,34 +35,29 @@ class UpgradeIT {
     /** The manual says to upgrade the metadata peers first. */
     @Test
     void clientsGoOnWhileTheLatestReleaseIsReplaced(@TempDir Path scratch) throws IOException {
-        upgrade(ReleasedBuild.LATEST, "metadata", scratch);
+        upgrade("metadata", scratch);
     }
 
     @Tag("full")
     @Test
     void clientsGoOnIfTheServersAreReplacedFirst(@TempDir Path scratch) throws IOException {
-        upgrade(ReleasedBuild.LATEST, "servers", scratch);
+        upgrade("servers", scratch);
     }
 
-    static void upgrade(ReleasedBuild from, String first, Path scratch) throws IOException {
+    private static void upgrade(String first, Path scratch) throws IOException {
         Writer.require();
         Program.require("mkfs.ext4", "e2fsprogs");
         Program.require("qemu-img", "qemu-utils");
         Program.require("nbdcopy", "libnbd-bin");
-        Path released = from.ops();
+        Path released = ReleasedBuild.LATEST.ops();
         String image = Ext4Image.make(scratch, TestForm.choose(16, 60), 96).toString();
         List<String> order = new ArrayList<>(first.equals("metadata") ? PEERS : SERVERS);
         order.addAll(first.equals("metadata") ? SERVERS : PEERS);
-        String name = "upgrade-" + from + "-" + first;
-        boolean allFeatures = from.hasSnapshots();
+        String name = "upgrade-" + first;
         Path keys = ReleasedData.masterKeys(scratch);
-        String[] options =
-                allFeatures ? new String[] {"--server-option=--master-key=" + keys} : new String[0];
-        try (LocalCluster cluster = LocalCluster.startReleased(released, name, options)) {
-            Optional<ReleasedData> data =
-                    allFeatures
-                            ? Optional.of(ReleasedData.create(from, cluster, scratch, keys))
-                            : Optional.empty();
+        String option = "--server-option=--master-key=" + keys;
+        try (LocalCluster cluster = LocalCluster.startReleased(released, name, option)) {
+            ReleasedData data = ReleasedData.create(cluster, scratch, keys);
             cluster.releasedAshlar("volume", "create", "files", "--size", "96MiB");
             cluster.releasedAshlar("volume", "create", "log", "--size", "64MiB");
             Clients.copyAndFlush(LIMIT, image, cluster.uri("server-1", "files"));
@@ -76,18 +71,14 @@ class UpgradeIT {
                     other.awaitMore(WRITES, LIMIT);
                     cluster.awaitInSync("log", LIMIT);
                     int upgraded = order.indexOf(process) + 1;
-                    // A metadata leader of the first release does not pass on the servers'
-                    // versions.
-                    if (upgraded == PEERS.size()
-                            && (from != ReleasedBuild.FIRST || PEERS.contains(process))) {
+                    if (upgraded == PEERS.size()) {
                         awaitVersions(cluster, order.subList(0, upgraded), true);
                     }
                     // The short form skips the steps that leave all servers as they were.
                     if (TestForm.choose(upgraded >= PEERS.size(), true)) {
                         // Scripts on other machines may still use the old release's command line.
                         assertTrue(cluster.releasedAshlar("volume", "show", "log").contains("log"));
-                        data.ifPresent(old ->
-                                old.assertIntact(SERVERS.contains(process) ? process : "server-1"));
+                        data.assertIntact(SERVERS.contains(process) ? process : "server-1");
                     }
                 }
                 awaitVersions(cluster, order, false);
@@ -97,11 +88,9 @@ class UpgradeIT {
             cluster.awaitInSync("files", LIMIT);
             cluster.createVolume("new", "8MiB");
             cluster.ashlar("volume", "grow", "new", "--size", "16MiB");
-            if (data.isPresent()) {
-                data.get().useAfterUpgrade();
-            }
+            data.useAfterUpgrade();
             for (String server : SERVERS) {
-                data.ifPresent(old -> old.assertIntact(server));
+                data.assertIntact(server);
                 assertIdentical(image, cluster.uri(server, "files"));
             }
             SERVERS.forEach(cluster::kill);
