@@ -43,9 +43,7 @@ final class ReleasedData {
     }
 
     /** Uses the released command line; the cluster's servers must have these master keys. */
-    static ReleasedData create(
-            LocalCluster cluster, Path directory, Path keys)
-            throws IOException {
+    static ReleasedData create(LocalCluster cluster, Path directory, Path keys) throws IOException {
         Files.createDirectory(directory.resolve("store"));
         Files.writeString(directory.resolve("backup.key"), "k".repeat(44));
         ReleasedData data = new ReleasedData(cluster, directory, keys);
@@ -75,9 +73,9 @@ final class ReleasedData {
         for (String snapshot : List.of("base@first", "base@second", "secret@first")) {
             cluster.releasedAshlar(backup("create", snapshot));
         }
-                    cluster.releasedAshlar("token", "create", "reader", "--role", "viewer");
-            cluster.releasedAshlar("volume", "create", "published", "--size", BYTES + "");
-            cluster.releasedAshlar("volume", "publish", "published", "--node", "node-1");
+        cluster.releasedAshlar("token", "create", "reader", "--role", "viewer");
+        cluster.releasedAshlar("volume", "create", "published", "--size", BYTES + "");
+        cluster.releasedAshlar("volume", "publish", "published", "--node", "node-1");
     }
 
     /** Reads every volume and snapshot through a server; returns when all mirrors are in sync. */
@@ -93,9 +91,9 @@ final class ReleasedData {
      */
     void useAfterUpgrade() throws IOException {
         assertEquals(Optional.of("2026"), cluster.volume("secret").masterKey());
-                    assertTrue(cluster.ashlar("token", "list").contains("reader"));
-            assertEquals(1, cluster.volume("published").publications().size());
-            cluster.ashlar("volume", "unpublish", "published", "--node", "node-1");
+        assertTrue(cluster.ashlar("token", "list").contains("reader"));
+        assertEquals(1, cluster.volume("published").publications().size());
+        cluster.ashlar("volume", "unpublish", "published", "--node", "node-1");
         cluster.ashlar(backup("restore", "base@second", "--to", "restored"));
         copyImage("base@second", "restored");
         cluster.ashlar(backup("restore", "secret@first", "--to", "opened", "--master-key", keys));
