@@ -77,6 +77,8 @@ final class MetadataCommand implements Runnable {
                     "The address to listen on, such as 0.0.0.0:PORT in a container whose IP address changes (default: this peer's address in --peers).")
     private Optional<HostPort> listen = Optional.empty();
 
+    @Mixin final TrustedNetworkOption network = new TrustedNetworkOption();
+
     @Option(
             names = "--dir",
             paramLabel = "DIR",

@@ -166,6 +166,8 @@ final class ServerCommand implements Runnable {
 
     @Mixin private final NvmeOptions nvme = new NvmeOptions();
 
+    @Mixin final TrustedNetworkOption network = new TrustedNetworkOption();
+
     @Option(
             names = "--master-key",
             paramLabel = "FILE",
