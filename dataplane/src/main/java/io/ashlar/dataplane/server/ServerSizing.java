@@ -23,6 +23,11 @@ public final class ServerSizing {
     /** The objects of the pages of locations then fill less than a quarter of the heap. */
     private static final int LOCATION_BYTES_PER_HEAP_BYTE = 13;
 
+    /** What a server needs besides its heap, its direct buffers and its caches. */
+    private static final long RUNTIME_BYTES = 256L << 20;
+
+    private static final long MIN_MAP_BYTES = 1L << 20;
+
     private static final Duration SCRUB_ROUND = Duration.ofDays(4);
     private static final long MAX_SCRUB_RATE = 128L << 20;
 
@@ -44,15 +49,29 @@ public final class ServerSizing {
 
     static long locationBytes(long memoryBytes, long heapBytes, int devices) {
         long pages = Math.max(memoryBytes / MEMORY_DIVISOR, devices * ServerConfig.DEFAULT_MAP);
-        return Math.clamp(
-                memoryBytes / 16 * SIXTEENTHS_WITH_LOCATIONS - pages,
-                0,
-                heapBytes * LOCATION_BYTES_PER_HEAP_BYTE);
+        long total =
+                Math.min(
+                        memoryBytes / 16 * SIXTEENTHS_WITH_LOCATIONS,
+                        cacheLimit(memoryBytes, heapBytes));
+        return Math.clamp(total - pages, 0, heapBytes * LOCATION_BYTES_PER_HEAP_BYTE);
     }
 
     static long mapBytes(long memoryBytes, long heapBytes, int devices) {
+        if (memoryBytes == 0) { // started without the launcher
+            return ServerConfig.DEFAULT_MAP;
+        }
         long total = Math.min(memoryBytes / MEMORY_DIVISOR, heapBytes * MAP_BYTES_PER_HEAP_BYTE);
-        return Math.max(ServerConfig.DEFAULT_MAP, total / devices);
+        long wanted = Math.max(ServerConfig.DEFAULT_MAP, total / devices);
+        return Math.max(
+                MIN_MAP_BYTES, Math.min(wanted, cacheLimit(memoryBytes, heapBytes) / devices));
+    }
+
+    /**
+     * All caches together get half of the memory that the process leaves, whose direct buffers may
+     * be as large as its heap. The other half is for the maps' index and the page cache.
+     */
+    private static long cacheLimit(long memoryBytes, long heapBytes) {
+        return Math.max(memoryBytes / 16, (memoryBytes - 2 * heapBytes - RUNTIME_BYTES) / 2);
     }
 
     /** Returns the bytes per second at which a device of this capacity is scrubbed. */

@@ -22,10 +22,35 @@ class ServerSizingTest {
     }
 
     @Test
-    void aSmallOrUnknownMachineKeepsOneGibibyteForEachDevice() {
+    void eachDeviceGetsOneGibibyteIfThatFitsOrTheMemoryIsUnknown() {
         assertEquals(GIB, ServerSizing.mapBytes(4 * GIB, 256 * MIB, 1));
         assertEquals(GIB, ServerSizing.mapBytes(0, 4 * GIB, 1));
         assertEquals(GIB, ServerSizing.mapBytes(32 * GIB, 512 * MIB, 12));
+    }
+
+    @Test
+    void theCachesFitBesideTheHeapAndTheBuffersForAnyNumberOfDevices() {
+        for (long memory = GIB; memory <= TIB; memory += memory / 8) {
+            // The launcher's choice, and a heap that an operator has enlarged.
+            long launched = Math.clamp(Long.highestOneBit(memory / 48), 256 * MIB, 8 * GIB);
+            for (long heap : new long[] {launched, memory / 4}) {
+                for (int devices = 1; devices <= 100; devices++) {
+                    long pages = ServerSizing.mapBytes(memory, heap, devices);
+                    long caches =
+                            pages * devices + ServerSizing.locationBytes(memory, heap, devices);
+                    String sizes = "%s of %s for %s devices".formatted(caches, memory, devices);
+                    assertTrue(pages >= MIB, sizes);
+                    assertTrue(caches + 2 * heap + 256 * MIB < memory, sizes);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aServerWithoutRoomForCachesKeepsASmallOne() {
+        assertEquals(32 * MIB, ServerSizing.mapBytes(512 * MIB, 256 * MIB, 1));
+        assertEquals(MIB, ServerSizing.mapBytes(512 * MIB, 256 * MIB, 100));
+        assertEquals(0, ServerSizing.locationBytes(512 * MIB, 256 * MIB, 1));
     }
 
     @Test

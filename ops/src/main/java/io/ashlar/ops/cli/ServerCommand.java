@@ -207,7 +207,7 @@ final class ServerCommand implements Runnable {
             description =
                     "The off-heap memory that each device adds to the server's cache of block maps. "
                             + "The map needs 4KiB for each 1MiB of data; what does not fit is read from disk on demand"
-                            + " (default: 1GiB, or more on a large machine).")
+                            + " (default: 1GiB, or more or less, depending on the memory).")
     private Optional<ByteSize> mapMemory = Optional.empty();
 
     @Option(
