@@ -35,6 +35,10 @@ enum ReleasedBuild {
         return compareTo(THIRD) > 0;
     }
 
+    boolean hasUndelete() {
+        return compareTo(FOURTH) > 0;
+    }
+
     /** Returns the archive of what this release stored, which {@code store-release} made. */
     Path storedData() {
         return Path.of("src/test/resources/releases", this + ".tar.gz").toAbsolutePath();

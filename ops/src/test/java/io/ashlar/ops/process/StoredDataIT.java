@@ -148,6 +148,22 @@ class StoredDataIT {
         }
         assertIdentical(file("expected/base"), cluster.uri("server-1", "base"));
         cluster.awaitInSync("base", LIMIT);
+        if (release.hasUndelete()) {
+            assertUnfinishedWorkContinues();
+        }
+    }
+
+    private void assertUnfinishedWorkContinues() throws IOException {
+        cluster.ashlar("volume", "undelete", "kept");
+        assertIdentical(file("later/kept"), cluster.uri("server-1", "kept"));
+
+        Path socket = stored.resolve("source.sock");
+        try (QemuNbd _ = new QemuNbd(stored.resolve("later/imported"), "raw", socket);
+                Program _ = cluster.startRunner("runner-2", stored)) {
+            cluster.ashlar("source", "move", "imported", "nbd+unix:///?socket=" + socket);
+            cluster.ashlar("source", "wait", "imported");
+        }
+        assertIdentical(file("later/imported"), cluster.uri("server-1", "imported"));
     }
 
     private static void assertTables(ReleasedBuild release) {
@@ -161,6 +177,13 @@ class StoredDataIT {
             assertEquals(
                     "zstd", cluster.volume("compressed").labels().get("ashlar.io/compression"));
             assertTrue(cluster.ashlar("replication", "list").contains("offered"));
+        }
+        if (release.hasUndelete()) {
+            assertTrue(
+                    cluster.ashlarFails("volume", "delete", "base", "--snapshots", "--yes")
+                            .contains("protect"));
+            assertTrue(cluster.ashlar("snapshot", "schedules").contains("Europe/Berlin"));
+            assertTrue(cluster.ashlar("store", "list").contains("named-store"));
         }
         if (release.hasTokens()) {
             assertEquals(Map.of("owner", "tests"), cluster.volume("base").labels());
