@@ -4,6 +4,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,6 +211,8 @@ final class BackupCreation {
                         source.blockBytes(),
                         source.labels(),
                         source.owner().word(),
-                        source.settings().orElse(null)));
+                        source.settings().orElse(null),
+                        snapshot.group().map(group -> group.first().value()).orElse(0L),
+                        snapshot.group().map(SnapshotGroup::size).orElse(1)));
     }
 }

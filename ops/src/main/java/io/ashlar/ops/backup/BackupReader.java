@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,10 @@ final class BackupReader {
     }
 
     /** The backup with this name, or the newest. */
-    Backup find(Optional<String> name) {
+    Backup find(Optional<String> name, Optional<ClusterId> own) {
         Roots roots = Roots.read(store);
         return name.map(wanted -> named(roots, VolumeStore.checked(wanted)))
-                .orElseGet(() -> newest(roots));
+                .orElseGet(() -> history(roots, own).getLast().backup());
     }
 
     private Backup named(Roots roots, String name) {
@@ -44,14 +45,20 @@ final class BackupReader {
                                 "there is no backup '%s@%s'".formatted(store.volume(), name)));
     }
 
-    private Backup newest(Roots roots) {
+    /**
+     * Returns the backups of the volume that the name stands for, the oldest first.
+     *
+     * @throws StorageException if that is ambiguous, or if a damaged backup may be the newest
+     */
+    List<Root> history(Roots roots, Optional<ClusterId> own) {
         if (roots.readable().isEmpty()) {
             throw roots.unreadable().isEmpty()
                     ? Roots.noBackup(store.volume())
                     : new StorageException(
                             ErrorCode.CORRUPT, roots.unreadable().getLast().description());
         }
-        Backup newest = roots.readable().getLast().backup();
+        List<Root> history = roots.ofOneVolume(own);
+        Backup newest = history.getLast().backup();
         String readable =
                 "the newest readable backup is '%s@%s'".formatted(store.volume(), newest.name());
         for (Backups.Unreadable root : roots.unreadable()) {
@@ -63,12 +70,7 @@ final class BackupReader {
             }
             store.warn(root.description() + "; " + readable);
         }
-        if (Roots.byIdentity(roots.readable()).size() > 1) {
-            store.warn(
-                    "several volumes have had the name '%s'; the newest backup is of the last one"
-                            .formatted(store.volume()));
-        }
-        return newest;
+        return history;
     }
 
     /** Whether a damaged backup is named after a time that is later than this one. */

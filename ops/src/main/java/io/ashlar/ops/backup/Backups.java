@@ -278,9 +278,27 @@ public final class Backups implements AutoCloseable {
         return all;
     }
 
-    /** Returns a volume's backup with this name, or its newest backup. */
+    /**
+     * Returns a volume's backup with this name, or else its newest for a caller without a cluster.
+     */
     public Backup find(String volume, Optional<String> name) {
-        return new BackupReader(store(volume)).find(name);
+        return find(volume, name, Optional.empty());
+    }
+
+    /**
+     * Returns a volume's backup with this name, or else its newest.
+     *
+     * @param own the cluster that asks
+     * @throws StorageException {@code CONFLICT} with the choices, if there is no name and several
+     *     volumes may be meant
+     */
+    public Backup find(String volume, Optional<String> name, Optional<ClusterId> own) {
+        return new BackupReader(store(volume)).find(name, own);
+    }
+
+    /** Reads the descriptions of all backups, to choose one of each volume. */
+    public RestorePlan planRestore(String prefix, Optional<String> cluster, ClusterId own) {
+        return new RestorePlan(stores(Optional.empty()).toList(), prefix, cluster, own);
     }
 
     /**

@@ -44,6 +44,9 @@ record Root(Backup backup, Extension extension) {
      * @param labels the volume's labels
      * @param owner the word for a {@link BackupOwner}; null before release 0.3.0
      * @param volume the volume's other settings; null before release 0.3.0
+     * @param group the id of the snapshot's group, if it has one
+     * @param groupSize the number of volumes whose snapshots were taken at one instant with this
+     *     one, including it; 0 before release 0.4.0
      */
     record Extension(
             long sequence,
@@ -53,8 +56,10 @@ record Root(Backup backup, Extension extension) {
             int blockBytes,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> labels,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String owner,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SavedVolume volume) {
-        static final Extension NONE = new Extension(0, 0, false, 0, 0, Map.of(), null, null);
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SavedVolume volume,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long group,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int groupSize) {
+        static final Extension NONE = new Extension(0, 0, false, 0, 0, Map.of(), null, null, 0, 0);
 
         Extension {
             labels = Labels.sorted(Objects.requireNonNullElse(labels, Map.of()));
@@ -122,6 +127,13 @@ record Root(Backup backup, Extension extension) {
                         .toList(),
                 saved.flatMap(SavedVolume::adopted).or(() -> own),
                 saved.filter(SavedVolume::usedByHosts).isPresent());
+    }
+
+    /** Whether the volume was in a backup schedule with other volumes. */
+    boolean hasGroupSchedule() {
+        return extension.volume != null
+                && extension.volume.schedules().stream()
+                        .anyMatch(schedule -> schedule.shared() && !schedule.store().isEmpty());
     }
 
     long sequence() {

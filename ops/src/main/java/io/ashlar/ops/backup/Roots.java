@@ -2,8 +2,10 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.metadata.model.DiskIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -201,6 +203,64 @@ record Roots(
     }
 
     /**
+     * Returns the backups of the only volume that has had this name. A volume that a restore has
+     * made in place of another one succeeds it, but only for its own cluster: in any other, that
+     * restore may have been a trial.
+     *
+     * @param own the cluster that asks, if any
+     * @throws StorageException {@code CONFLICT} with the choices, if there are several
+     */
+    List<Root> ofOneVolume(Optional<ClusterId> own) {
+        Collection<List<Root>> volumes = byIdentity(readable);
+        List<Root> lasts = volumes.stream().map(List::getLast).toList();
+        if (lasts.size() == 1) {
+            return readable;
+        }
+        Root newest = lasts.getLast();
+        Optional<DiskIdentity> disk = newest.settings().identity();
+        if (disk.isPresent()
+                && lasts.stream().allMatch(root -> root.settings().identity().equals(disk))
+                && (clusters().size() == 1 || isOf(own, newest.backup().cluster()))) {
+            return of(newest.identity());
+        }
+        throw new StorageException(
+                ErrorCode.CONFLICT,
+                "several volumes have had the name '%s': name one of their backups. The newest of each are %s"
+                        .formatted(
+                                volume,
+                                lasts.reversed().stream()
+                                        .map(root -> describe(root.backup(), own))
+                                        .collect(Collectors.joining(", "))));
+    }
+
+    static boolean isOf(Optional<ClusterId> own, String cluster) {
+        return own.map(ClusterId::toString).equals(Optional.of(cluster));
+    }
+
+    private static String describe(Backup backup, Optional<ClusterId> own) {
+        return "%s@%s (volume %s of %s)"
+                .formatted(
+                        backup.volume(),
+                        backup.name(),
+                        backup.volumeId(),
+                        isOf(own, backup.cluster())
+                                ? "this cluster"
+                                : "cluster " + backup.cluster());
+    }
+
+    /** Returns a copy without the readable backups of these clusters. */
+    Roots without(Set<String> clusters) {
+        return new Roots(
+                volume,
+                readable.stream()
+                        .filter(root -> !clusters.contains(root.backup().cluster()))
+                        .toList(),
+                unreadable,
+                listed,
+                labelled);
+    }
+
+    /**
      * Returns the backups of the given cluster. If no cluster is given, all backups must be from
      * one cluster.
      */
@@ -223,7 +283,7 @@ record Roots(
         warnings.accept(
                 "the backups of '%s' from another cluster (%s) are left alone: prune them with --cluster ID"
                         .formatted(volume, ids));
-        return readable.stream().filter(root -> !others.contains(root.backup().cluster())).toList();
+        return without(others).readable;
     }
 
     Optional<Root> named(String name) {

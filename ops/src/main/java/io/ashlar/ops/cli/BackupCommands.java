@@ -282,7 +282,10 @@ final class BackupCommands {
                     Backup backup =
                             backups.find(
                                     name.map(SnapshotName::volume).orElse(target),
-                                    name.map(SnapshotName::snapshot));
+                                    name.map(SnapshotName::snapshot),
+                                    toFile.isPresent()
+                                            ? Optional.empty()
+                                            : Optional.of(session.clusterId()));
                     BackupRestore restore =
                             new BackupRestore(
                                     session,
@@ -317,13 +320,19 @@ final class BackupCommands {
     @Command(
             name = "restore-all",
             description =
-                    "Restores the newest backup of each volume in the store that the cluster lacks. It can be repeated.")
+                    "Restores the newest backup of each volume in the store that the cluster lacks. Volumes that are scheduled together get one instant. It can be repeated.")
     void restoreAll(
             @Option(
                             names = "--prefix",
                             paramLabel = "PREFIX",
                             description = "Restores only the volumes whose names begin with this.")
                     Optional<String> prefix,
+            @Option(
+                            names = "--cluster",
+                            paramLabel = "ID",
+                            description =
+                                    "Chooses the cluster if the store has the backups of several.")
+                    Optional<String> cluster,
             @Option(
                             names = "--instant",
                             description =
@@ -373,6 +382,7 @@ final class BackupCommands {
                                         session,
                                         backups,
                                         prefix.orElse(""),
+                                        normalized(cluster),
                                         backup -> restore.accept(backups, backup),
                                         warnings::all));
         session.print(report);
@@ -509,7 +519,7 @@ final class BackupCommands {
                             names = "--cluster",
                             paramLabel = "ID",
                             description =
-                                    "Prunes this cluster's backups. By default, those of the cluster that --metadata names, if it answers.")
+                                    "Prunes this cluster's backups. By default, those of the cluster that --metadata names.")
                     Optional<String> cluster,
             @Mixin StoreOptions store) {
         Retention retention =
@@ -525,7 +535,7 @@ final class BackupCommands {
                             backups.applyRetention(
                                     volume,
                                     retention,
-                                    normalized(cluster).or(this::reachableCluster),
+                                    normalized(cluster).or(this::namedCluster),
                                     dryRun,
                                     BackgroundCommand::workBegins);
                     Backups.Pruned pruned = result.pruned();
@@ -539,16 +549,21 @@ final class BackupCommands {
         return cluster.map(id -> id.toLowerCase(Locale.ROOT));
     }
 
-    /**
-     * Returns the cluster's id, or empty if no cluster is configured or reachable. That is not an
-     * error, because pruning also works without a cluster.
-     */
-    private Optional<String> reachableCluster() {
+    /** Returns the cluster's id, or empty if none is configured: pruning also works without one. */
+    private Optional<String> namedCluster() {
         try {
             session.namedGroup();
+        } catch (StorageException _) {
+            return Optional.empty();
+        }
+        try {
             return Optional.of(session.clusterId().toString());
         } catch (StorageException e) {
-            return Optional.empty();
+            throw new StorageException(
+                    e.code(),
+                    "nothing was deleted, because the backups may be another cluster's (%s): name their cluster with --cluster ID, from 'ashlar backup list -o json'"
+                            .formatted(e.getMessage()),
+                    e);
         }
     }
 

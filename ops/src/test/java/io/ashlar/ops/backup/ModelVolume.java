@@ -7,6 +7,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.io.Reader;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +39,7 @@ final class ModelVolume {
     private long seq;
     private long snapshots;
     int blockBytes = 512;
+    String name = NAME;
 
     ModelVolume() {
         this(CLUSTER, 1);
@@ -73,6 +76,11 @@ final class ModelVolume {
     }
 
     Snapshot snapshot(Instant time) {
+        return snapshot(time, 1);
+    }
+
+    /** Takes a snapshot as one of a group of this size. */
+    Snapshot snapshot(Instant time, int groupSize) {
         snapshots++;
         SnapshotRow row =
                 new SnapshotRow(
@@ -82,12 +90,19 @@ final class ModelVolume {
                         SIZE,
                         time.toEpochMilli(),
                         List.of(new ExtentCut(new ExtentId(1), 1, seq)));
-        return new Snapshot(cluster, row, blockBytes, new TreeMap<>(blocks));
+        SnapshotGroup group =
+                new SnapshotGroup(new SnapshotId(1), groupSize, SnapshotGroup.Stage.TAKEN, 1);
+        Snapshot snapshot =
+                new Snapshot(cluster, row.inGroup(group), blockBytes, new TreeMap<>(blocks));
+        snapshot.volume = name;
+        return snapshot;
     }
 
     static final class Snapshot implements BackupSource {
         BackupOwner owner = BackupOwner.OPERATOR;
         Map<String, String> labels = Map.of();
+        Optional<SavedVolume> settings = Optional.empty();
+        private String volume = NAME;
 
         private final ClusterId cluster;
         private final SnapshotRow row;
@@ -112,7 +127,12 @@ final class ModelVolume {
 
         @Override
         public String volume() {
-            return NAME;
+            return volume;
+        }
+
+        @Override
+        public Optional<SavedVolume> settings() {
+            return settings;
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.ashlar.ops.backup;
 
 import static io.ashlar.ops.testing.Failures.assertFails;
+import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
@@ -24,7 +26,7 @@ class RenamedVolumesTest {
     private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
 
     @Test
-    void theNewestBackupMayBeOfAnOlderVolume() {
+    void theNameOfSeveralVolumesIsRefusedWithTheNewestBackupFirst() {
         ModelVolume newer = new ModelVolume(ModelVolume.CLUSTER, 2);
         model.backups()
                 .create(
@@ -34,7 +36,10 @@ class RenamedVolumesTest {
                         _ -> {});
         model.create("after-swap");
 
-        assertEquals("after-swap", model.backups().find("db", Optional.empty()).name());
+        String message = failureMessage(() -> model.backups().find("db", Optional.empty()));
+        assertTrue(
+                message.matches(".*db@after-swap .volume 1 .*db@before-swap .volume 2 .*"),
+                message);
     }
 
     @Test

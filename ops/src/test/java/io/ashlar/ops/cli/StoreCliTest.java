@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.objects.BucketSettings;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -104,14 +106,39 @@ class StoreCliTest extends CommandRunner {
 
     @Test
     void theJsonOfAFailedRestoreHasItsWarnings() throws IOException {
-        SampleBackups.create(store, "monday").close();
-        SampleBackups.createOwned(store, cluster.clusterId(), BackupOwner.OPERATOR, "tuesday");
+        SampleBackups.create(store, "monday", "tuesday").close();
+        Files.write(store.resolve("db/backups/monday"), new byte[64]);
 
         fails("not restored: db", "-o json backup restore-all --mirrors 5 --store " + store);
 
         ObjectMapper json = new ObjectMapper();
-        assertContains(json.readTree(out).at("/warnings/0").asText(), "several volumes");
+        assertContains(json.readTree(out).at("/warnings/0").asText(), "is damaged");
         assertFalse(json.readTree(err).isEmpty());
+    }
+
+    @Test
+    void noRestoreChoosesBetweenTwoClusters() {
+        SampleBackups.createOwned(store, cluster.clusterId(), BackupOwner.OPERATOR, "monday");
+        SampleBackups.createOwned(
+                store, new ClusterId(new UUID(9, 9)), BackupOwner.OPERATOR, "tuesday");
+
+        for (String command :
+                List.of(
+                        "restore db",
+                        "restore db --instant",
+                        "restore db --to-file " + directory.resolve("image"),
+                        "serve db")) {
+            fails(
+                    "several volumes have had the name 'db'",
+                    "backup " + command + " --store " + store);
+        }
+        fails(cluster.clusterId() + " (this cluster)", "backup restore-all --store " + store);
+        fails(
+                "not restored: db",
+                "backup restore-all --mirrors 5 --store "
+                        + store
+                        + " --cluster "
+                        + cluster.clusterId());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ashlar.ops.action.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.LabelledBackup;
@@ -56,13 +57,21 @@ public final class ClaimBackups {
      * @throws StorageException {@code CORRUPT} if an unreadable backup may be newer
      */
     public static Backup find(
-            Backups backups, ClaimName claim, Optional<String> name, Consumer<String> warnings) {
+            Backups backups,
+            ClaimName claim,
+            Optional<String> name,
+            ClusterId cluster,
+            Consumer<String> warnings) {
         ClaimBackups found = read(backups, warnings);
         if (name.isPresent()) {
             return found.named(claim, name.get());
         }
-        Backup newest = found.newest(claim);
-        Backup _ = backups.find(newest.volume(), Optional.empty()); // checks for such damage
+        Backup newest = found.newest(claim, cluster.toString());
+        Backup _ =
+                backups.find(
+                        newest.volume(),
+                        Optional.empty(),
+                        Optional.of(cluster)); // checks for such damage
         return newest;
     }
 
@@ -151,9 +160,10 @@ public final class ClaimBackups {
 
     /**
      * A claim that is created again by mistake is empty, and is backed up at once. That backup must
-     * not silently take the place of those with the data.
+     * not silently take the place of those with the data. Nor must that of a trial restore in
+     * another cluster.
      */
-    Backup newest(ClaimName claim) {
+    Backup newest(ClaimName claim, String cluster) {
         List<LabelledBackup> own = of(claim);
         Map<String, LabelledBackup> newestByVolume = new LinkedHashMap<>();
         own.forEach(each -> newestByVolume.merge(volumeKey(each), each, ClaimBackups::later));
@@ -180,6 +190,15 @@ public final class ClaimBackups {
                                             .limit(MAX_NAMED)
                                             .map(each -> fullName(each.backup()))
                                             .collect(Collectors.joining(", "))));
+        }
+        if (!newest.backup().cluster().equals(cluster)
+                && candidates.stream()
+                        .anyMatch(other ->
+                                !other.backup().cluster().equals(newest.backup().cluster()))) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "several clusters have backed up claim '%s': name a backup after '@'. The last backups of its volumes are %s"
+                            .formatted(claim, names(candidates)));
         }
         if (hasUnknownVolume()) {
             throw new StorageException(

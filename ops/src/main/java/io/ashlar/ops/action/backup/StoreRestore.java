@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.RestorePlan;
 import io.ashlar.ops.report.StoreRestoreReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,23 +26,25 @@ public final class StoreRestore {
     private StoreRestore() {}
 
     /**
-     * Passes the newest backup of each missing volume to {@code restore}. A failure does not stop
+     * Passes the planned backup of each missing volume to {@code restore}. A failure does not stop
      * the other volumes.
      *
      * @param prefix the start of the volumes' names
+     * @param source the cluster whose backups to restore; required if the store has several
      * @param warnings returns the warnings of all restores
      */
     public static StoreRestoreReport run(
             ClusterAccess cluster,
             Backups backups,
             String prefix,
+            Optional<String> source,
             Consumer<Backup> restore,
             Supplier<List<String>> warnings) {
         List<String> restored = new ArrayList<>();
         List<String> existing = new ArrayList<>();
         Map<String, String> failed = new TreeMap<>();
-        for (String volume :
-                backups.volumes().stream().filter(name -> name.startsWith(prefix)).toList()) {
+        RestorePlan plan = backups.planRestore(prefix, source, cluster.clusterId());
+        for (String volume : plan.volumes()) {
             Optional<VolumeRow> found = cluster.findVolume(volume);
             try {
                 if (found.flatMap(RewriteRow::describe).isPresent()) {
@@ -51,10 +54,10 @@ public final class StoreRestore {
                                     + volume
                                     + "'");
                 } else if (found.filter(row -> !isStarting(row)).isPresent()) {
-                    requireNotBlank(backups, found.get());
+                    requireNotBlank(plan, found.get());
                     existing.add(volume);
-                } else if (hasBackups(backups, volume)) {
-                    Backup backup = backups.find(volume, Optional.empty());
+                } else {
+                    Backup backup = plan.backupOf(volume);
                     restore.accept(backup);
                     restored.add(volume + "@" + backup.name());
                 }
@@ -80,12 +83,9 @@ public final class StoreRestore {
      * A restore that is killed just after it has created its volume leaves no rewrite. The volume
      * must not count as restored.
      */
-    private static void requireNotBlank(Backups backups, VolumeRow volume) {
+    private static void requireNotBlank(RestorePlan plan, VolumeRow volume) {
         String name = volume.name();
-        if (volume.lease().equals(Lease.NEVER)
-                && volume.origin().isEmpty()
-                && hasBackups(backups, name)
-                && backups.find(name, Optional.empty()).data() > 0) {
+        if (volume.lease().equals(Lease.NEVER) && volume.origin().isEmpty() && plan.hasData(name)) {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,
                     "the volume exists, but was never written: use 'ashlar backup restore %s --overwrite'"
@@ -99,10 +99,5 @@ public final class StoreRestore {
      */
     private static boolean isStarting(VolumeRow volume) {
         return volume.labels().containsKey(Labels.RESTORING);
-    }
-
-    private static boolean hasBackups(Backups backups, String volume) {
-        Backups.Listing listing = backups.listing(Optional.of(volume));
-        return !listing.backups().isEmpty() || !listing.unreadable().isEmpty();
     }
 }

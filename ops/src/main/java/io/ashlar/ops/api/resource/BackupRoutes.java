@@ -277,7 +277,9 @@ final class BackupRoutes {
                 read(
                         call,
                         settings.offered(call).named(wanted.store()),
-                        backups -> backups.find(volume, name)));
+                        backups ->
+                                backups.find(
+                                        volume, name, Optional.of(call.cluster().clusterId()))));
     }
 
     private BackupStoreAccess store(Call call) {

@@ -340,6 +340,7 @@ public final class Restores implements AutoCloseable {
                                                     backups,
                                                     source.claim(),
                                                     source.backup(),
+                                                    cluster.access().clusterId(),
                                                     LOG::warn));
             if (backup.size() > request.sizeBytes()) {
                 throw new CallFailure(

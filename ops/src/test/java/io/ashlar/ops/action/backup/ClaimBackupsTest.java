@@ -42,31 +42,34 @@ class ClaimBackupsTest {
     void theNewestBackupOfAVolumeDoesNotDependOnClocks() {
         add(DB, 1, "first", 200, false);
         Backup second = add(DB, 1, "second", 100, false);
-        assertEquals(second, backups.newest(DB));
+        assertEquals(second, backups.newest(DB, "cluster"));
     }
 
     @Test
     void aVolumeThatMovedToAnotherNamespaceKeepsItsLaterBackupsThere() {
         Backup own = add(DB, 1, "monday", 1, false);
         add(FOREIGN, 1, "secret", 2, false);
-        assertEquals(own, backups.newest(DB));
+        assertEquals(own, backups.newest(DB, "cluster"));
         assertTrue(
                 failureMessage(() -> backups.named(DB, "secret"))
                         .endsWith("its newest are monday"));
         failureMessage(() -> backups.named(DB, "pvc-1@secret"));
         assertFalse(
-                failureMessage(() -> backups.newest(new ClaimName("shop", "x"))).contains("bank"));
+                failureMessage(() -> backups.newest(new ClaimName("shop", "x"), "cluster"))
+                        .contains("bank"));
     }
 
     @Test
     void theBackupOfAClaimThatWasCreatedAgainEmptyIsNotChosenSilently() {
         Backup data = add(DB, 1, "monday", 1, false);
         add(DB, 2, "tuesday", 2, false);
-        assertTrue(failureMessage(() -> backups.newest(DB)).endsWith("are tuesday, monday"));
+        assertTrue(
+                failureMessage(() -> backups.newest(DB, "cluster"))
+                        .endsWith("are tuesday, monday"));
         assertEquals(data, backups.named(DB, "monday"));
 
         Backup afterRestore = add(DB, 3, "wednesday", 3, true);
-        assertEquals(afterRestore, backups.newest(DB));
+        assertEquals(afterRestore, backups.newest(DB, "cluster"));
     }
 
     @Test
@@ -76,11 +79,11 @@ class ClaimBackupsTest {
         Map<String, String> labels = new HashMap<>(store.removeLast().labels());
         labels.put(ClaimName.RELEASED_LABEL, "1970-01-01T00:00:02Z");
         store.add(new LabelledBackup(released, labels));
-        assertEquals(released, backups.newest(DB));
+        assertEquals(released, backups.newest(DB, "cluster"));
 
         add(DB, 2, "restored", 3000, true);
         Backup current = add(DB, 2, "current", 4000, true);
-        assertEquals(current, backups.newest(DB));
+        assertEquals(current, backups.newest(DB, "cluster"));
     }
 
     @Test
@@ -90,7 +93,7 @@ class ClaimBackupsTest {
         add(DB, 2, "wednesday", 3, true);
 
         assertTrue(
-                failureMessage(() -> backups.newest(DB))
+                failureMessage(() -> backups.newest(DB, "cluster"))
                         .endsWith("are pvc-2@wednesday, pvc-1@tuesday"));
     }
 
@@ -99,7 +102,7 @@ class ClaimBackupsTest {
         add(DB, 1, "late", 2, true);
         add(DB, 2, "early", 1, true);
 
-        assertTrue(failureMessage(() -> backups.newest(DB)).contains("several volumes"));
+        assertTrue(failureMessage(() -> backups.newest(DB, "cluster")).contains("several volumes"));
     }
 
     @Test
@@ -108,10 +111,10 @@ class ClaimBackupsTest {
         store.add(
                 new LabelledBackup(
                         SampleBackups.describe("renamed", 1, "monday", 1), DB.labels("gold")));
-        assertEquals(newest, backups.newest(DB));
+        assertEquals(newest, backups.newest(DB, "cluster"));
 
         Collections.reverse(store);
-        assertEquals(newest, backups.newest(DB));
+        assertEquals(newest, backups.newest(DB, "cluster"));
     }
 
     @Test
@@ -119,10 +122,12 @@ class ClaimBackupsTest {
         Backup older = add(DB, 1, "monday", 1, false);
         add(FOREIGN, 3, "foreign", 3, false);
         damaged.add("pvc-3");
-        assertEquals(older, backups.newest(DB));
+        assertEquals(older, backups.newest(DB, "cluster"));
 
         damaged.add("pvc-2");
-        assertTrue(failureMessage(() -> backups.newest(DB)).endsWith("readable one is monday"));
+        assertTrue(
+                failureMessage(() -> backups.newest(DB, "cluster"))
+                        .endsWith("readable one is monday"));
         assertEquals(older, backups.named(DB, "monday"));
     }
 
@@ -149,5 +154,17 @@ class ClaimBackupsTest {
 
     private List<String> names(Optional<String> filter) {
         return backups.report(filter).backups().stream().map(ClaimBackupsReport.Row::name).toList();
+    }
+
+    @Test
+    void aTrialRestoreInAnotherClusterIsNotChosen() {
+        add(DB, 1, "monday", 1, false);
+        add(DB, 2, "tuesday", 2, true);
+        Backup trial = SampleBackups.describe("staging", "pvc-2", 2, "tuesday", 2);
+        store.add(new LabelledBackup(trial, store.removeLast().labels()));
+
+        assertTrue(
+                failureMessage(() -> backups.newest(DB, "cluster")).contains("several clusters"));
+        assertEquals(trial, backups.newest(DB, "staging"));
     }
 }
