@@ -90,7 +90,8 @@ class Cluster:
                      "--zone", name, "--device-class", DEVICE_CLASS, *self._memory_options,
                      *self.site.server_options(nvme=f"{host(machine)}:{NVME_PORT}"),
                      *(["--master-key", self.key_files[0]] if with_keys else [])]
-        self._processes[machine] = self.spawn(machine, *words)
+        consent = [] if self.site.tls else ["--trusted-network"]
+        self._processes[machine] = self.spawn(machine, *words, *consent)
         return self._processes[machine]
 
     def spawn(self, name: str, *words: object, site: Site | None = None,

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A TCP address, written as {@code host:port}, with IPv6 hosts in brackets.
@@ -12,6 +13,8 @@ import java.util.Optional;
  * @param port the port number, 0 to 65535; 0 lets a listener pick a free port
  */
 public record HostPort(String host, int port) {
+
+    private static final Pattern HOST = Pattern.compile("[^\\s,;'\"]+");
 
     /** Checks the bounds. */
     public HostPort {
@@ -28,12 +31,12 @@ public record HostPort(String host, int port) {
     public static HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
         try {
-            if (colon > 0) {
-                String host = text.substring(0, colon);
+            String host = text.substring(0, Math.max(0, colon)).strip();
+            if (HOST.matcher(host).matches()) {
                 if (host.startsWith("[") && host.endsWith("]")) {
                     host = host.substring(1, host.length() - 1);
                 }
-                return new HostPort(host, Integer.parseInt(text.substring(colon + 1)));
+                return new HostPort(host, Integer.parseInt(text.substring(colon + 1).strip()));
             }
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException("'" + text + "' is not host:port", e);
@@ -60,6 +63,12 @@ public record HostPort(String host, int port) {
                 || name.equals("ip6-localhost")
                 || name.equals("ip6-loopback")
                 || literal().filter(InetAddress::isLoopbackAddress).isPresent();
+    }
+
+    /** Whether only this machine can reach a listener on this address. Resolves the name now. */
+    public boolean resolvesToLoopback() {
+        InetSocketAddress resolved = resolve();
+        return !resolved.isUnresolved() && resolved.getAddress().isLoopbackAddress();
     }
 
     /** Whether the host is an IP address and not a name. */

@@ -11,21 +11,25 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class AccessFile implements AccessRules, Reloadable {
 
     private final Path path;
+    private final boolean exposed;
     private final List<Runnable> actions = new CopyOnWriteArrayList<>();
     private volatile AccessList rules;
 
-    private AccessFile(Path path, AccessList rules) {
+    private AccessFile(Path path, boolean exposed) {
         this.path = path;
-        this.rules = rules;
+        this.exposed = exposed;
+        this.rules = AccessList.of(TextFile.read(path), exposed);
     }
 
     /**
      * Reads a file.
      *
+     * @param exposed whether clients without a certificate can connect from an untrusted network.
+     *     Only a rule that names {@code anonymous} may then admit them, also after a reload.
      * @throws io.ashlar.common.error.StorageException {@code INVALID} naming the file and the line
      */
-    public static AccessFile open(Path path) {
-        return new AccessFile(path, AccessList.of(TextFile.read(path)));
+    public static AccessFile open(Path path, boolean exposed) {
+        return new AccessFile(path, exposed);
     }
 
     @Override
@@ -40,7 +44,7 @@ public final class AccessFile implements AccessRules, Reloadable {
 
     @Override
     public String readAgain() {
-        rules = AccessList.of(TextFile.read(path));
+        rules = AccessList.of(TextFile.read(path), exposed);
         actions.forEach(Runnable::run);
         return rules.size() + " access rules of " + path;
     }

@@ -39,19 +39,20 @@ public final class AccessList implements AccessRules {
     private static final Pattern COMMENT = Pattern.compile("#.*");
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
-    /**
-     * One line of the list.
-     *
-     * @param anonymous whether it matches clients without a certificate
-     */
-    private record Rule(Glob client, boolean anonymous, Glob volume, Access access) {
+    /** One line of the list. */
+    private record Rule(String pattern, Glob client, Glob volume, Access access) {
 
         Rule(String client, String volume, Access access) {
-            this(
-                    new Glob(client),
-                    client.equalsIgnoreCase(ANONYMOUS) || new Glob(client).matches(ANONYMOUS),
-                    new Glob(volume),
-                    access);
+            this(client, new Glob(client), new Glob(volume), access);
+        }
+
+        boolean admitsAnonymousByWildcard() {
+            return access != Access.NONE && pattern.contains("*") && fits("");
+        }
+
+        /** Only a pattern for all volumes matches the name {@code *}. */
+        boolean decidesForAnonymous() {
+            return fits("") && volume.matches("*");
         }
 
         /**
@@ -59,7 +60,9 @@ public final class AccessList implements AccessRules {
          * certificate. A certificate with the common name "anonymous" matches no rule.
          */
         boolean fits(String name) {
-            return name.isEmpty() ? anonymous : !name.equals(ANONYMOUS) && client.matches(name);
+            return name.isEmpty()
+                    ? pattern.equalsIgnoreCase(ANONYMOUS) || client.matches(ANONYMOUS)
+                    : !name.equals(ANONYMOUS) && client.matches(name);
         }
     }
 
@@ -76,18 +79,26 @@ public final class AccessList implements AccessRules {
      */
     public static AccessList parse(List<String> lines) {
         try {
-            return of(new TextFile(Path.of("access rules"), lines));
+            return of(new TextFile(Path.of("access rules"), lines), false);
         } catch (StorageException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
-    static AccessList of(TextFile file) {
+    static AccessList of(TextFile file, boolean exposed) {
         List<Rule> rules = new ArrayList<>();
         for (int i = 0; i < file.lines().size(); i++) {
             String line = COMMENT.matcher(file.lines().get(i)).replaceFirst("").strip();
             if (!line.isEmpty()) {
-                rules.add(rule(file, i + 1, line));
+                Rule rule = rule(file, i + 1, line);
+                if (exposed
+                        && rule.admitsAnonymousByWildcard()
+                        && rules.stream().noneMatch(Rule::decidesForAnonymous)) {
+                    throw file.wrong(
+                            i + 1,
+                            "also admits anyone who has no certificate: put 'anonymous * none' above it, or set 'nbd-tls = mutual', or on a private network 'trusted-network = true'");
+                }
+                rules.add(rule);
             }
         }
         return new AccessList(rules);

@@ -36,10 +36,15 @@ public record Security(
 
     /** Checks that there is a certificate where one is needed. */
     public Security {
-        if (nbd != TlsMode.OFF && tls.isEmpty()) {
+        check(tls.isPresent(), nbd, peerName);
+    }
+
+    /** Makes the constructor's checks, without the files. */
+    public static void check(boolean tls, TlsMode nbd, Optional<String> peerName) {
+        if (nbd != TlsMode.OFF && !tls) {
             throw new IllegalArgumentException("NBD over TLS needs a certificate: add --tls DIR");
         }
-        if (peerName.isPresent() && tls.isEmpty()) {
+        if (peerName.isPresent() && !tls) {
             throw new IllegalArgumentException(
                     "--peer-tls-name needs a certificate: add --tls DIR");
         }

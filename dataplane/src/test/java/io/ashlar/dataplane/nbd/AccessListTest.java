@@ -103,7 +103,7 @@ class AccessListTest {
                         StandardCharsets.UTF_16BE)) {
             Files.writeString(file, "\uFEFFanonymous secret none\r\n* * rw\r\n", charset);
 
-            AccessFile rules = AccessFile.open(file);
+            AccessFile rules = AccessFile.open(file, false);
 
             assertEquals(Access.NONE, rules.access(NOBODY, "secret"), charset.toString());
             assertEquals(Access.READ_WRITE, rules.access(NOBODY, "other"), charset.toString());
@@ -113,7 +113,7 @@ class AccessListTest {
     @Test
     void aFileThatIsReadAgainCountsUnlessItHasAMistake() throws IOException {
         Path file = Files.writeString(scratch.resolve("changing"), "* * rw\n");
-        AccessFile rules = AccessFile.open(file);
+        AccessFile rules = AccessFile.open(file, false);
 
         Files.writeString(file, "* * ro\n");
         assertEquals(Access.READ_WRITE, rules.access(db1, "a"));

@@ -143,7 +143,7 @@ public record PeerConfig(
                 latencyWindow);
     }
 
-    HostPort listenAddress() {
+    public HostPort listenAddress() {
         return listen.orElseGet(() -> self().address());
     }
 

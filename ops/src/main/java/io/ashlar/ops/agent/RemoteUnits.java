@@ -1,27 +1,44 @@
 package io.ashlar.ops.agent;
 
 import io.ashlar.common.config.Machine;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.authority.Fields;
 import io.ashlar.ops.systemd.Unit;
 import io.ashlar.ops.systemd.UnitState;
 import io.ashlar.ops.systemd.Units;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Controls the units of a member through its agent. Only members may do that. */
 public record RemoteUnits(AgentClient client, Machine member) implements Units {
     private static final String PATH = "/unit";
+    private static final String CHECK = "/unit-check";
 
-    /** Adds the route that passes these requests on to the agent's own machine. */
-    public static void serve(Agent agent, Units local) {
+    /**
+     * Adds the routes that pass these requests on to the agent's own machine.
+     *
+     * @param mistakes checks a unit's configuration. A unit with a mistake is not restarted,
+     *     whoever asks.
+     */
+    public static void serve(Agent agent, Units local, Function<Unit, List<String>> mistakes) {
+        agent.route(
+                CHECK,
+                Machine.Role.MEMBER,
+                (_, fields) -> Map.of("mistakes", String.join("\n", mistakes.apply(unit(fields)))));
         agent.route(
                 PATH,
                 Machine.Role.MEMBER,
                 (_, fields) -> {
-                    UnitState state =
-                            local.request(
-                                    Units.Action.valueOf(Fields.get(fields, "action")),
-                                    Unit.valueOf(Fields.get(fields, "unit")));
+                    Action action = Action.valueOf(Fields.get(fields, "action"));
+                    List<String> refused =
+                            action == Action.RESTART ? mistakes.apply(unit(fields)) : List.of();
+                    if (!refused.isEmpty()) {
+                        throw new StorageException(ErrorCode.INVALID, String.join("; ", refused));
+                    }
+                    UnitState state = local.request(action, unit(fields));
                     return Map.of(
                             "state",
                             state.activeState(),
@@ -44,5 +61,24 @@ public record RemoteUnits(AgentClient client, Machine member) implements Units {
                 Fields.get(reply, "state"),
                 reply.getOrDefault("invocation", ""),
                 Boolean.parseBoolean(Fields.get(reply, "enabled")));
+    }
+
+    @Override
+    public List<String> mistakes(Unit unit) {
+        try {
+            return client.call(member, CHECK, Map.of("unit", unit.name()), AgentClient.TIMEOUT)
+                    .getOrDefault("mistakes", "")
+                    .lines()
+                    .toList();
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.WRONG_VERSION) {
+                return List.of(); // the machine has 0.3.0, with which the daemon already runs
+            }
+            throw e;
+        }
+    }
+
+    private static Unit unit(Map<String, String> fields) {
+        return Unit.valueOf(Fields.get(fields, "unit"));
     }
 }

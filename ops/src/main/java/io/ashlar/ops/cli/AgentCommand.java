@@ -64,7 +64,8 @@ final class AgentCommand implements Runnable {
                                         ErrorCode.INVALID,
                                         "the agent needs a TLS directory: add --tls DIR"));
         Agent agent = new Agent(path, () -> Ashlar.connect(session.namedGroup(), session.tls()));
-        RemoteUnits.serve(agent, ControlSocket.forAgentOf(path));
+        RemoteUnits.serve(
+                agent, ControlSocket.forAgentOf(path), unit -> Ashlar.mistakes(unit.command()));
         agent.routeBeforeJoin(
                 JoinCheck.PATH,
                 (role, fields) ->

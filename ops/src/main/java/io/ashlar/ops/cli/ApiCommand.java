@@ -10,8 +10,10 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.api.ApiServer;
+import io.ashlar.ops.api.http.HttpListener;
 import io.ashlar.ops.api.resource.ApiSettings;
 import io.ashlar.ops.backup.BackupKey;
+import io.ashlar.ops.cli.config.CheckedOptions;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.HangupSignal;
@@ -35,7 +37,7 @@ import picocli.CommandLine.Option;
             "Serves the management API, and the web console behind its tokens.",
             "An instance keeps no state, so any number of them can run."
         })
-final class ApiCommand implements Runnable {
+final class ApiCommand implements Runnable, CheckedOptions {
 
     private final Session session;
 
@@ -98,11 +100,21 @@ final class ApiCommand implements Runnable {
     }
 
     @Override
-    public void run() {
+    public List<Refusal> refusals() {
         if (certificate.isPresent() != key.isPresent()) {
-            throw new StorageException(
-                    ErrorCode.INVALID, "give both --https-certificate and --https-key, or neither");
+            return List.of(
+                    new Refusal(
+                            Optional.of(key.isPresent() ? "https-key" : "https-certificate"),
+                            "give both --https-certificate and --https-key, or neither"));
         }
+        return HttpListener.refusal(listen.orElseThrow(), certificate.isPresent()).stream()
+                .map(reason -> new Refusal(Optional.of("listen"), reason))
+                .toList();
+    }
+
+    @Override
+    public void run() {
+        requireAccepted();
         Optional<ServerCertificate> https =
                 certificate.map(file -> new ServerCertificate(file, key.orElseThrow()));
         Optional<TlsFiles> tls = session.tls();

@@ -8,6 +8,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.time.Durations;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
@@ -30,6 +31,7 @@ import io.ashlar.ops.cli.session.StandardOutput;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.Preloading;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,6 +144,24 @@ public final class Ashlar {
         return Path.of(environment.getOrDefault(CONFIG_VARIABLE, "/etc/ashlar/ashlar.conf"));
     }
 
+    /** Returns why a daemon of this machine would refuse its configuration file, if it has one. */
+    static List<String> mistakes(String daemon) {
+        PrintWriter silent = new PrintWriter(Writer.nullWriter());
+        try {
+            Map<String, String> environment = environment();
+            Path file = configFile(environment).resolveSibling(daemon + ".conf");
+            return Files.exists(file)
+                    ? OptionsFile.read(file)
+                            .mistakes(
+                                    commandLine(
+                                            Ashlar::connect, environment, silent, silent, daemon),
+                                    daemon)
+                    : List.of();
+        } catch (StorageException e) {
+            return List.of(String.valueOf(e.getMessage()));
+        }
+    }
+
     /** Runs one command, after adding the options from its {@code --config} file. */
     static int execute(CommandLine ashlar, String... args) {
         try {
@@ -195,6 +215,7 @@ public final class Ashlar {
         Subcommands.addTo(ashlar, arguments, session, environment, devClusters, out, err);
         ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))
                 .registerConverter(HostPort.class, strictly(HostPort::parse))
+                .registerConverter(ServerId.class, strictly(ServerId::new))
                 .registerConverter(NbdDevice.class, strictly(NbdDevice::parse))
                 .registerConverter(DeviceClass.class, strictly(DeviceClass::new))
                 .registerConverter(OneDevice.class, strictly(DeviceOption::parse))

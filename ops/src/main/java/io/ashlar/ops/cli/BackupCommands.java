@@ -411,8 +411,9 @@ final class BackupCommands {
                             names = "--listen",
                             paramLabel = "HOST:PORT",
                             description =
-                                    "Listens on TCP instead, without TLS: whoever can connect can read the backup.")
+                                    "Listens on TCP instead, without TLS. Any address but loopback needs --trusted-network.")
                     Optional<HostPort> listen,
+            @Mixin TrustedNetworkOption network,
             @Option(
                             names = "--skip-unreadable",
                             description =
@@ -422,6 +423,7 @@ final class BackupCommands {
         if (socket.isPresent() && listen.isPresent()) {
             throw usage("serve", "--socket cannot be combined with --listen");
         }
+        listen.ifPresent(address -> network.require(address, "the backup's data"));
         Optional<SnapshotName> name = SnapshotName.of(target);
         store.access(session)
                 .use(

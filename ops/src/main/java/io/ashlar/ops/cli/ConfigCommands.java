@@ -7,8 +7,6 @@ import io.ashlar.ops.cli.config.ConfigOption;
 import io.ashlar.ops.cli.config.HostConfigFiles;
 import io.ashlar.ops.cli.config.OptionsFile;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
-import io.ashlar.ops.doctor.AccessCheck;
 import io.ashlar.ops.report.ConfigReport;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.LinesReport;
@@ -108,20 +106,19 @@ final class ConfigCommands {
         }
         HostConfigFiles files =
                 new HostConfigFiles(
-                        address, peers, name, Objects.requireNonNullElse(devices, List.of()), tls);
+                        address,
+                        peers,
+                        name,
+                        Objects.requireNonNullElse(devices, List.of()),
+                        tls,
+                        trusted);
         files.write(directory).forEach(file -> session.print(new DoneReport("wrote", file + "")));
-        if (!trusted) {
-            new Warnings(session, spec.commandLine().getErr())
-                    .succeededWith(
-                            List.of(AccessCheck.message("with these files, the server", true)));
-        }
     }
 
     @Command(
             name = "check",
             description =
-                    "Reports every invalid line of a configuration file. The exit code "
-                            + "is 1 if there is one.")
+                    "Reports every invalid or unsafe line of a configuration file. The exit code is 1 if there is one.")
     int check(
             @Parameters(paramLabel = "FILE") Path path,
             @Option(
@@ -199,6 +196,9 @@ final class ConfigCommands {
 
     /** Returns the option's default, taken from its description if necessary, or else its label. */
     private static String value(OptionSpec option) {
+        if (option.typeInfo().isBoolean()) {
+            return "false";
+        }
         Matcher named = DEFAULT.matcher(String.join(" ", option.description()));
         return Optional.ofNullable(option.defaultValue())
                 .orElse(named.find() ? named.group(1) : option.paramLabel());

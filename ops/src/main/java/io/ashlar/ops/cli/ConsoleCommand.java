@@ -1,8 +1,6 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.console.ClusterWatch;
@@ -12,6 +10,7 @@ import io.ashlar.ops.explain.GroupWatch;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -32,12 +31,7 @@ final class ConsoleCommand implements Runnable {
             description = "The HTTP address to listen on (default: ${DEFAULT-VALUE}).")
     private Optional<HostPort> listen = Optional.empty();
 
-    @Option(
-            names = "--trusted-network",
-            description =
-                    "Allows a --listen address other than loopback. The page has no "
-                            + "authentication or encryption.")
-    private boolean trusted;
+    @Mixin private final TrustedNetworkOption network = new TrustedNetworkOption();
 
     @Option(
             names = "--ready-file",
@@ -52,12 +46,7 @@ final class ConsoleCommand implements Runnable {
     @Override
     public void run() {
         HostPort address = listen.orElseThrow();
-        if (!address.isLoopback() && !trusted) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "anyone who can reach %s would see the cluster's state: add --trusted-network to allow that, or listen on 127.0.0.1 and connect through 'ssh -L'"
-                            .formatted(address));
-        }
+        network.require(address, "the cluster's state");
         GroupWatch peers = new GroupWatch(new MetadataGroup(session.group(), session.tls()));
         session.withClient(metadata -> {
             Console console = Console.start(address, new ClusterWatch(metadata, peers::peers));

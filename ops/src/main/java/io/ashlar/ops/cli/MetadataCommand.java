@@ -14,6 +14,7 @@ import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.Strength;
 import io.ashlar.metadata.raft.SurvivingPeer;
 import io.ashlar.ops.action.TableFiles;
+import io.ashlar.ops.cli.config.CheckedOptions;
 import io.ashlar.ops.cli.config.PeerList;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.CertificateReporter;
@@ -49,7 +50,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Runs a peer of the metadata group. The subcommands change the "
                         + "group's membership, and export or rebuild its mapping tables.")
-final class MetadataCommand implements Runnable {
+final class MetadataCommand implements Runnable, CheckedOptions {
 
     private final Session session;
     private final PrintWriter err;
@@ -77,7 +78,7 @@ final class MetadataCommand implements Runnable {
                     "The address to listen on, such as 0.0.0.0:PORT in a container whose IP address changes (default: this peer's address in --peers).")
     private Optional<HostPort> listen = Optional.empty();
 
-    @Mixin final TrustedNetworkOption network = new TrustedNetworkOption();
+    @Mixin private final TrustedNetworkOption network = new TrustedNetworkOption();
 
     @Option(
             names = "--dir",
@@ -109,6 +110,7 @@ final class MetadataCommand implements Runnable {
     public void run() {
         Preloading.awaitLog();
         PeerConfig config = config();
+        requireAccepted();
         HangupSignal.reads(config.tls().stream().toList());
         Scraped endpoint = new Scraped(metrics);
         MetadataProcess process =
@@ -127,6 +129,28 @@ final class MetadataCommand implements Runnable {
                                 process,
                                 process::exportMetrics,
                                 process.readiness()));
+    }
+
+    @Override
+    public List<Refusal> refusals() {
+        if (id.isEmpty() || peers.isEmpty()) {
+            return listen.flatMap(address -> refusal("listen", address)).stream().toList();
+        }
+        try {
+            HostPort address =
+                    PeerConfig.of(id.get(), peers.get().text(), directory.orElse(Path.of("")))
+                            .withListen(listen)
+                            .listenAddress();
+            return refusal(listen.isPresent() ? "listen" : "peers", address).stream().toList();
+        } catch (IllegalArgumentException e) {
+            return List.of(new Refusal(Optional.of("peers"), String.valueOf(e.getMessage())));
+        }
+    }
+
+    private Optional<Refusal> refusal(String option, HostPort address) {
+        return session.tlsDirectory().isPresent()
+                ? Optional.empty()
+                : network.check(option, address, "'tls = DIR'");
     }
 
     private PeerConfig config() {

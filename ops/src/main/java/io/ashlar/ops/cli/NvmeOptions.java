@@ -8,6 +8,7 @@ import io.ashlar.dataplane.nvme.auth.TlsPolicy;
 import io.ashlar.dataplane.server.NvmeConfig;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options of {@code ashlar server} for NVMe over TCP. */
@@ -59,6 +60,10 @@ final class NvmeOptions {
      * @throws IllegalArgumentException if an option is malformed, or is given without --nvme
      */
     Optional<NvmeConfig> config() {
+        return config(secrets.stream().<HostKeySource>map(SecretsFile::open));
+    }
+
+    private Optional<NvmeConfig> config(Stream<HostKeySource> keys) {
         if (requireAuthentication == OnOff.ON && secrets.isEmpty() && tls.isEmpty()) {
             throw new IllegalArgumentException(
                     "--nvme-require-auth needs --nvme-secrets FILE or --nvme-tls");
@@ -79,14 +84,20 @@ final class NvmeOptions {
                         address,
                         advertised.map(text -> address(text, address.port())),
                         discoveryPort.orElse(NvmeConfig.defaultDiscoveryPort(address)),
-                        hostSecrets()));
+                        new HostSecrets(
+                                keys.toList(),
+                                requireAuthentication == OnOff.ON,
+                                tls.orElse(TlsPolicy.OFF))));
     }
 
-    private HostSecrets hostSecrets() {
-        return new HostSecrets(
-                secrets.stream().<HostKeySource>map(SecretsFile::open).toList(),
-                requireAuthentication == OnOff.ON,
-                tls.orElse(TlsPolicy.OFF));
+    /**
+     * Returns the listener's address if it admits hosts that have no key. It checks the options
+     * like {@link #config()}, but reads no secrets.
+     */
+    Optional<HostPort> openAddress() {
+        return config(Stream.empty())
+                .filter(port -> port.secrets().isOpen())
+                .map(NvmeConfig::listen);
     }
 
     /** An IPv6 address needs brackets only if a port follows. */

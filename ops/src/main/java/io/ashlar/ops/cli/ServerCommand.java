@@ -2,7 +2,6 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -12,6 +11,7 @@ import io.ashlar.dataplane.nbd.AccessFile;
 import io.ashlar.dataplane.nbd.AccessRules;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.server.MapCacheSizes;
+import io.ashlar.dataplane.server.NvmeConfig;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
@@ -23,6 +23,7 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.action.server.ServerRetirement;
+import io.ashlar.ops.cli.config.CheckedOptions;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +55,7 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         description =
                 "Runs a storage server. The subcommands list, maintain, drain and remove servers.")
-final class ServerCommand implements Runnable {
+final class ServerCommand implements Runnable, CheckedOptions {
 
     private final Session session;
 
@@ -62,7 +64,7 @@ final class ServerCommand implements Runnable {
             paramLabel = "NAME",
             description =
                     "The server's name. It must be unique in the cluster and must not " + "change.")
-    private String name = "";
+    private Optional<ServerId> name = Optional.empty();
 
     @Option(
             names = "--dir",
@@ -166,7 +168,7 @@ final class ServerCommand implements Runnable {
 
     @Mixin private final NvmeOptions nvme = new NvmeOptions();
 
-    @Mixin final TrustedNetworkOption network = new TrustedNetworkOption();
+    @Mixin private final TrustedNetworkOption network = new TrustedNetworkOption();
 
     @Option(
             names = "--master-key",
@@ -263,6 +265,7 @@ final class ServerCommand implements Runnable {
     @Override
     public void run() {
         Preloading.awaitLog();
+        requireAccepted();
         MapCacheSizes maps =
                 MapCacheSizes.of(Math.max(1, devices.size()), mapMemory, locationMemory);
         ServerConfig config = config(maps.pageBytes());
@@ -283,7 +286,7 @@ final class ServerCommand implements Runnable {
                 () ->
                         endpoint.serve(
                                 "server "
-                                        + name
+                                        + config.server()
                                         + " on "
                                         + NbdUris.scheme(config.security().nbd().isForced())
                                         + process.nbd()
@@ -294,42 +297,91 @@ final class ServerCommand implements Runnable {
                                 process.readiness()));
     }
 
+    @Override
+    public List<Refusal> refusals() {
+        try {
+            // Only the bounds matter here, so the required options may be missing.
+            var _ =
+                    config(
+                            new ServerId("any"),
+                            directory.orElse(Path.of("")),
+                            List.of(),
+                            0,
+                            Security.NONE,
+                            Optional.empty());
+            Security.check(session.tlsDirectory().isPresent(), nbdTls(), peerTlsName);
+            return openPorts();
+        } catch (IllegalArgumentException | StorageException e) {
+            return List.of(new Refusal(Optional.empty(), String.valueOf(e.getMessage())));
+        }
+    }
+
+    private List<Refusal> openPorts() {
+        boolean tls = session.tlsDirectory().isPresent();
+        List<Refusal> found = new ArrayList<>();
+        if (!tls) {
+            network.check("peer", peer.orElseThrow(), "'tls = DIR'").ifPresent(found::add);
+        }
+        if (nbdAccess.isPresent()) {
+            var _ = accessRules();
+        } else if (nbdTls() != TlsMode.MUTUAL) {
+            String remedy =
+                    (tls ? "" : "'tls = DIR' and ") + "'nbd-tls = mutual', or 'nbd-access = FILE'";
+            network.check("nbd", nbd.orElseThrow(), remedy).ifPresent(found::add);
+            nbdAlso.forEach(also -> network.check("nbd-also", also, remedy).ifPresent(found::add));
+        }
+        nvme.openAddress()
+                .flatMap(address ->
+                        network.check(
+                                "nvme",
+                                address,
+                                "'nvme-tls = required', or 'nvme-require-auth = on'"))
+                .ifPresent(found::add);
+        return found;
+    }
+
     private ServerConfig config(long mapBytes) {
         Path home = directory.orElseThrow(() -> missing("--dir DIR"));
-        if (name.isEmpty()) {
-            throw missing("--name NAME");
-        }
+        ServerId id = name.orElseThrow(() -> missing("--name NAME"));
         try {
-            return new ServerConfig(
-                    new ServerId(name),
-                    zone,
-                    home,
-                    DeviceOption.withClasses(
-                            devices.isEmpty()
-                                    ? List.of(DeviceOption.parse(home.resolve("device").toString()))
-                                    : devices,
-                            deviceClasses),
-                    session.namedGroup().stream()
-                            .map(HostPort::toString)
-                            .collect(Collectors.joining(",")),
-                    peer.orElseThrow(),
-                    nbd.orElseThrow(),
-                    nbdAlso,
-                    nbdSocket,
-                    shards,
-                    Timing.DEFAULT,
-                    resyncRate.bytes(),
-                    scrub(),
-                    security(),
-                    mapBytes,
-                    new ServerConfig.Advertised(advertisePeer, advertiseNbd),
-                    directWrites == OnOff.ON,
-                    inlineIo == OnOff.ON,
-                    leaseFollowDelay,
-                    nvme.config());
+            return config(id, home, session.namedGroup(), mapBytes, security(), nvme.config());
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private ServerConfig config(
+            ServerId id,
+            Path home,
+            List<HostPort> group,
+            long mapBytes,
+            Security security,
+            Optional<NvmeConfig> nvmePort) {
+        return new ServerConfig(
+                id,
+                zone,
+                home,
+                DeviceOption.withClasses(
+                        devices.isEmpty()
+                                ? List.of(DeviceOption.parse(home.resolve("device").toString()))
+                                : devices,
+                        deviceClasses),
+                group.stream().map(HostPort::toString).collect(Collectors.joining(",")),
+                peer.orElseThrow(),
+                nbd.orElseThrow(),
+                nbdAlso,
+                nbdSocket,
+                shards,
+                Timing.DEFAULT,
+                resyncRate.bytes(),
+                scrub(),
+                security,
+                mapBytes,
+                new ServerConfig.Advertised(advertisePeer, advertiseNbd),
+                directWrites == OnOff.ON,
+                inlineIo == OnOff.ON,
+                leaseFollowDelay,
+                nvmePort);
     }
 
     private ServerConfig.Scrub scrub() {
@@ -340,13 +392,26 @@ final class ServerCommand implements Runnable {
     }
 
     private Security security() {
-        Optional<TlsFiles> tls = session.tls();
         return new Security(
-                tls,
-                nbdTls.orElse(tls.isPresent() ? TlsMode.REQUIRED : TlsMode.OFF),
-                nbdAccess.<AccessRules>map(AccessFile::open).orElse(AccessRules.OPEN),
+                session.tls(),
+                nbdTls(),
+                accessRules(),
                 masterKeys.map(MasterKeys::open).orElse(MasterKeys.NONE),
                 peerTlsName);
+    }
+
+    private TlsMode nbdTls() {
+        return nbdTls.orElse(session.tlsDirectory().isPresent() ? TlsMode.REQUIRED : TlsMode.OFF);
+    }
+
+    private AccessRules accessRules() {
+        if (nbdAccess.isEmpty()) {
+            return AccessRules.OPEN;
+        }
+        boolean exposed =
+                nbdTls() != TlsMode.MUTUAL
+                        && !Stream.concat(nbd.stream(), nbdAlso.stream()).allMatch(network::allows);
+        return AccessFile.open(nbdAccess.get(), exposed);
     }
 
     /**

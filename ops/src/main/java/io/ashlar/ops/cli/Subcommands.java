@@ -153,7 +153,10 @@ final class Subcommands {
     private static boolean onlyValuesFrom(int first, String[] arguments) {
         int at = first;
         while (at < arguments.length && VALUED.matcher(arguments[at]).lookingAt()) {
-            at += arguments[at].contains("=") ? 1 : 2;
+            at +=
+                    arguments[at].contains("=") || arguments[at].equals(TrustedNetworkOption.NAME)
+                            ? 1
+                            : 2;
         }
         return at == arguments.length && at > first;
     }

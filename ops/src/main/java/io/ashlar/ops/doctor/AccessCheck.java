@@ -8,7 +8,6 @@ import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.ops.report.Warning;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -25,7 +24,7 @@ public final class AccessCheck {
 
     /** Returns a warning for each open port. Without TLS, a port on loopback gets none. */
     public static List<Warning> of(Answer.Servers cluster, boolean tls) {
-        Predicate<HostPort> checked = address -> tls || !isLoopback(address);
+        Predicate<HostPort> checked = address -> tls || !address.resolvesToLoopback();
         List<Warning> found = new ArrayList<>();
         for (ServerRow server : cluster.servers()) {
             String name = server.id().name();
@@ -48,16 +47,11 @@ public final class AccessCheck {
     }
 
     /** Returns the warning about a server's NBD port, with its remedy. */
-    public static String message(String server, boolean tls) {
+    private static String message(String server, boolean tls) {
         return server
                 + " gives NBD clients without a certificate access to all volumes: unless its network is trusted, "
                 + (tls
                         ? "set --nbd-tls mutual, or restrict them with --nbd-access"
                         : "set --tls and --nbd-tls mutual");
-    }
-
-    private static boolean isLoopback(HostPort server) {
-        InetSocketAddress address = server.resolve();
-        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
     }
 }

@@ -11,6 +11,11 @@ public enum Unit {
 
     /** Returns the unit's name, such as {@code ashlar-server}. */
     public String unitName() {
-        return "ashlar-" + name().toLowerCase(Locale.ROOT);
+        return "ashlar-" + command();
+    }
+
+    /** Returns the subcommand that the unit runs, which also names its configuration file. */
+    public String command() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

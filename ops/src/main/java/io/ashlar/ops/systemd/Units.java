@@ -1,5 +1,7 @@
 package io.ashlar.ops.systemd;
 
+import java.util.List;
+
 /** Controls the units of one machine. */
 @FunctionalInterface
 public interface Units {
@@ -17,4 +19,9 @@ public interface Units {
      * @throws io.ashlar.common.error.StorageException {@code UNAVAILABLE} if the outcome is unknown
      */
     UnitState request(Action action, Unit unit);
+
+    /** Returns the lines of the unit's configuration that the installed version would refuse. */
+    default List<String> mistakes(Unit unit) {
+        return List.of();
+    }
 }

@@ -188,6 +188,7 @@ class EveryOptionTest {
             case "HostPort" -> ADDRESS;
             case "PeerAddress", "PeerList" -> "m1@" + ADDRESS;
             case "NbdDevice" -> "/dev/nbd0";
+            case "ServerId" -> "s1";
             case "DeviceClass" -> "ssd";
             case "SnapshotName" -> "db@monday";
             case "VolumeSpec" -> "db:1GiB";

@@ -205,4 +205,52 @@ class OptionsFileTest {
 
         assertFails("line 2 is not 'NAME = VALUE'", () -> OptionsFile.read(file));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "device = /disk-1,/disk-2",
+                "device = disk-1,disk-2",
+                "nbd = 127.0.0.1:1,127.0.0.1:2",
+                "dir = '/data'",
+                "dir = \"/data #1\"",
+                "dir = /data ; the fast disk",
+                "zone =",
+                "name =",
+                "name = S 1"
+            })
+    void checkAndTheDaemonRefuseALineThatWouldBeMisread(String line) throws IOException {
+        String path = file("server.conf", "shards = 1\n" + line).toString();
+
+        assertEquals(1, run("config", "check", path), out::toString);
+        String report = out.toString();
+        assertTrue(report.contains("line 2 has"), report);
+        assertEquals(2, run("server", "--config", path));
+        assertEquals("ashlar: " + report, out.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "shards = 0",
+                "nbd-tls = mutual",
+                "nvme-tls = required",
+                "nvme = a,b",
+                "device-class = /other=ssd"
+            })
+    void checkAppliesTheRulesOfTheDaemon(String line) throws IOException {
+        assertEquals(1, run("config", "check", file("server.conf", line).toString()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "device = \"/a, b ; c\"",
+                "device = /a,b",
+                "nbd-also = 127.0.0.1:1, 127.0.0.2:1"
+            })
+    void acceptsQuotedValuesAndRealLists(String line) throws IOException {
+        assertEquals(
+                0, run("config", "check", file("server.conf", line).toString()), out::toString);
+    }
 }

@@ -55,6 +55,8 @@ class SubcommandsTest {
         "server --metadata=a:1 list --watch, true",
         "server -o json list, true",
         "server --name a --help, true",
+        "server --trusted-network --name a, false",
+        "server --trusted-network list, true",
         "server --help --name, true",
         "server --name a -h, true",
         "server @file, true",
@@ -68,10 +70,13 @@ class SubcommandsTest {
     /** {@code Subcommands} relies on this to tell an option's value from a subcommand. */
     @ParameterizedTest
     @ValueSource(strings = {"server", "metadata"})
-    void eachOptionOfADaemonHasOneValue(String daemon) {
+    void eachOptionOfADaemonButTheConsentHasOneValue(String daemon) {
         for (OptionSpec option :
                 Objects.requireNonNull(made(daemon).get(daemon)).getCommandSpec().options()) {
-            boolean bare = option.usageHelp() || option.versionHelp();
+            boolean bare =
+                    option.usageHelp()
+                            || option.versionHelp()
+                            || option.longestName().equals(TrustedNetworkOption.NAME);
             assertEquals(bare ? "0" : "1", option.arity().toString(), option.longestName());
         }
     }

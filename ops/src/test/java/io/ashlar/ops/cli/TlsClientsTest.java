@@ -80,7 +80,7 @@ class TlsClientsTest extends CommandRunner {
             assertEquals(List.of(), server.cluster().servers().problems());
 
             succeeds("config init --peers a --address a --to " + root);
-            assertContains(err, "without a certificate");
+            assertContains(Files.readString(root.resolve("server.conf")), "nbd-tls = mutual");
         }
     }
 

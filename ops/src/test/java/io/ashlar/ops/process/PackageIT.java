@@ -325,7 +325,7 @@ class PackageIT {
                 String before = machines.run(1, version);
                 for (int machine = 1; machine <= MACHINES; machine++) {
                     machines.bring(machine, current);
-                    machines.run(machine, "apt install ./ashlar_*.deb");
+                    upgradeWithConsent(machines, machine);
                     machines.run(
                             machine, "dpkg --compare-versions $(" + version + ") gt " + before);
                     awaitRedundancy(machines, machine);
@@ -334,6 +334,19 @@ class PackageIT {
                 check("upgraded from " + before, writer);
             }
         }
+    }
+
+    /** The earlier release did not record the consent of {@code config init} in the files. */
+    private static void upgradeWithConsent(Machines machines, int machine) {
+        String started = "systemctl show --property InvocationID,Job ashlar-metadata ashlar-server";
+        String before = machines.run(machine, started);
+        String refusal = machines.run(machine, "! apt install ./ashlar_*.deb 2>&1");
+        assertTrue(refusal.contains("/etc/ashlar/server.conf: line "), refusal);
+        assertEquals(before, machines.run(machine, started));
+        machines.run(
+                machine,
+                "echo 'trusted-network = true' | tee -a /etc/ashlar/server.conf /etc/ashlar/metadata.conf");
+        machines.run(machine, "dpkg --configure ashlar");
     }
 
     /** Waits until this machine's daemons have restarted and the cluster is fully redundant. */

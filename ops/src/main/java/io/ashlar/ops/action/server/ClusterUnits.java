@@ -73,6 +73,19 @@ public final class ClusterUnits {
                 .toList();
     }
 
+    /** Describes each configuration line with which a running daemon would not start again. */
+    List<String> mistakes() {
+        return instances.stream()
+                .filter(one -> !one.initial.stopped())
+                .flatMap(one ->
+                        Objects.requireNonNull(machines.get(one.machine))
+                                .mistakes(one.unit)
+                                .stream()
+                                .map(mistake ->
+                                        "on machine '%s', %s".formatted(one.machine, mistake)))
+                .toList();
+    }
+
     /** Returns when a new process serves. */
     void restart(Instance daemon) {
         progress.accept("restarting " + daemon);

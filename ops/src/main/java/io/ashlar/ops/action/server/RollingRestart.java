@@ -77,7 +77,7 @@ public final class RollingRestart {
         if (!units.unreachable().isEmpty()) {
             return units.unreachable();
         }
-        List<String> found = new ArrayList<>();
+        List<String> found = new ArrayList<>(units.mistakes());
         List<String> machines = running(Unit.SERVER).stream().map(Instance::machine).toList();
         for (ServerRow row : servers()) {
             if (row.state() != ServerState.ALIVE) {

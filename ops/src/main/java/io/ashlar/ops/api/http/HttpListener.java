@@ -106,17 +106,20 @@ public final class HttpListener implements AutoCloseable {
         }
     }
 
+    /** Returns the reason why a listener must not use this address, if there is one. */
+    public static Optional<String> refusal(HostPort listen, boolean https) {
+        return https || listen.resolvesToLoopback()
+                ? Optional.empty()
+                : Optional.of(
+                        "tokens would cross the network to %s unencrypted: add --https-certificate and --https-key, or listen on 127.0.0.1"
+                                .formatted(listen));
+    }
+
     private Channel bind(HostPort listen) {
-        // Check the resolved address, because a name such as localhost.example can be any address.
-        InetSocketAddress resolved = listen.resolve();
-        if (tls.isEmpty()
-                && !resolved.isUnresolved()
-                && !resolved.getAddress().isLoopbackAddress()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "tokens would cross the network to %s unencrypted: add --https-certificate and --https-key, or listen on 127.0.0.1"
-                            .formatted(listen));
-        }
+        refusal(listen, tls.isPresent())
+                .ifPresent(reason -> {
+                    throw new StorageException(ErrorCode.INVALID, reason);
+                });
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(loop)
@@ -129,7 +132,7 @@ public final class HttpListener implements AutoCloseable {
                                         accept(channel);
                                     }
                                 })
-                        .bind(resolved)
+                        .bind(listen.resolve())
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new StorageException(

@@ -26,20 +26,23 @@ import java.util.stream.IntStream;
  * @param name the server's name; required if this machine is not in {@code peers}
  * @param devices the device directories; if empty, the server stores data in its own directory
  * @param tls the directory of the certificates
+ * @param trusted whether clients need no authentication
  */
 public record HostConfigFiles(
         String address,
         List<String> peers,
         Optional<String> name,
         List<Path> devices,
-        Optional<String> tls) {
+        Optional<String> tls,
+        boolean trusted) {
 
     private static final int METADATA_PORT = 10801;
     private static final int PEER_PORT = 10808;
     private static final int NBD_PORT = 10809;
+    private static final String TRUSTED = "trusted-network = true";
     private static final Path DATA = Path.of("/var/lib/ashlar");
     private static final Pattern CHANGED_BY_READING =
-            Pattern.compile(" #| $|[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
+            Pattern.compile(" #| $| ;|; |;$|,[ /]|[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
 
     /** Writes the files and returns their paths. If any of them exists, it writes none. */
     public List<Path> write(Path directory) {
@@ -82,7 +85,7 @@ public record HostConfigFiles(
         lines.add("id = m" + peerNumber);
         lines.add("peers = " + group);
         lines.add("dir = " + DATA.resolve("metadata"));
-        tls.ifPresent(files -> lines.add(pathLine("tls", Path.of(files))));
+        lines.add(tls.map(files -> pathLine("tls", Path.of(files))).orElse(TRUSTED));
         return lines;
     }
 
@@ -110,6 +113,7 @@ public record HostConfigFiles(
         }
         lines.add("peer = " + new HostPort(address, PEER_PORT));
         lines.add("nbd = " + new HostPort(address, NBD_PORT));
+        lines.add(trusted ? TRUSTED : "nbd-tls = mutual");
         lines.addAll(common());
         return lines;
     }
@@ -129,7 +133,7 @@ public record HostConfigFiles(
         if (CHANGED_BY_READING.matcher(value).find()) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "a configuration file cannot hold the path '%s'; use one without ' #', a final space or invisible characters"
+                    "a configuration file cannot hold the path '%s'; use one without ' #', ';', ',', a final space or invisible characters"
                             .formatted(value));
         }
         return option + " = " + value;

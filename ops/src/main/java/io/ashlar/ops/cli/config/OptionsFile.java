@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,6 +28,13 @@ import picocli.CommandLine.ParameterException;
 public record OptionsFile(TextFile file, List<Line> lines) {
 
     private static final Pattern COMMENT = Pattern.compile("(^| )#.*");
+    private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"");
+    private static final Pattern STRAY_QUOTE = Pattern.compile("^[\"'\\p{Pi}]");
+    private static final Pattern SEMICOLON = Pattern.compile(" ;|; |;$");
+
+    /** Matches a comma, except inside the name of a file in an absolute path. */
+    private static final Pattern LIST = Pattern.compile(",[ /]|^[^/].*,");
+
     private static final int MAX_EDIT_DISTANCE = 2;
 
     /**
@@ -35,8 +43,9 @@ public record OptionsFile(TextFile file, List<Line> lines) {
      * @param number the line number, starting at 1
      * @param name the option's name, in lower case and without leading dashes
      * @param value the option's value, without enclosing quotes
+     * @param quoted whether it had them, so that it is meant literally
      */
-    public record Line(int number, String name, String value) {
+    public record Line(int number, String name, String value, boolean quoted) {
 
         String argument() {
             return "--" + name + "=" + value;
@@ -67,10 +76,11 @@ public record OptionsFile(TextFile file, List<Line> lines) {
         }
         String name = text.substring(0, equals).strip().replaceFirst("^-+", "");
         String value = text.substring(equals + 1).strip();
-        if (value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")) {
+        boolean quoted = QUOTED.matcher(value).matches();
+        if (quoted) {
             value = value.substring(1, value.length() - 1);
         }
-        return new Line(number, name.toLowerCase(Locale.ROOT).replace('_', '-'), value);
+        return new Line(number, name.toLowerCase(Locale.ROOT).replace('_', '-'), value, quoted);
     }
 
     /** Returns the model of a subcommand, which must exist. */
@@ -84,11 +94,32 @@ public record OptionsFile(TextFile file, List<Line> lines) {
     }
 
     /**
-     * Validates the file as options of {@code command}, and returns one message per invalid line.
+     * Returns the reasons why {@code command} would refuse this file, each with its line.
      *
-     * @param root the command tree, whose parsers check the values
+     * @param root the command tree, which parses the values and keeps them
      */
     public List<String> mistakes(CommandLine root, String command) {
+        List<String> wrong = wrongLines(root, command);
+        if (!wrong.isEmpty()
+                || !(command(root, command).userObject() instanceof CheckedOptions options)) {
+            return wrong;
+        }
+        root.parseArgs(
+                Stream.concat(Stream.of(command), lines.stream().map(Line::argument))
+                        .toArray(String[]::new));
+        return options.refusals().stream().map(this::describe).toList();
+    }
+
+    private String describe(CheckedOptions.Refusal refusal) {
+        return lines.stream()
+                .filter(line -> refusal.option().equals(Optional.of(line.name)))
+                .findFirst()
+                .map(line ->
+                        file.wrong(line.number, "is refused: " + refusal.reason()).getMessage())
+                .orElse(file.path() + ": " + refusal.reason());
+    }
+
+    private List<String> wrongLines(CommandLine root, String command) {
         CommandSpec spec = command(root, command);
         Map<String, Integer> seen = new HashMap<>();
         List<String> mistakes = new ArrayList<>();
@@ -101,11 +132,35 @@ public record OptionsFile(TextFile file, List<Line> lines) {
                             : before.filter(_ -> !option.get().isMultiValue())
                                     .map(first ->
                                             "gives " + line.name + " again, after line " + first)
+                                    .or(() -> ambiguous(option.get(), line))
                                     .or(() -> wrongValue(root, command, line));
             mistake.ifPresent(
                     why -> mistakes.add(String.valueOf(file.wrong(line.number, why).getMessage())));
         }
         return mistakes;
+    }
+
+    /** Finds the syntax of other configuration formats, which would become part of the value. */
+    private static Optional<String> ambiguous(OptionSpec option, Line line) {
+        if (line.value.isBlank()) {
+            return Optional.of("has no value: give one, or remove the line");
+        }
+        if (line.quoted) {
+            return Optional.empty();
+        }
+        if (STRAY_QUOTE.matcher(line.value).find()) {
+            return Optional.of(
+                    "has a quote that would be part of the value: use a pair of double quotes, or none");
+        }
+        String literal = ", or put the value in double quotes if it is meant literally";
+        if (SEMICOLON.matcher(line.value).find()) {
+            return Optional.of("has a ';': start a comment with '#'" + literal);
+        }
+        return option.isMultiValue()
+                        && option.splitRegex().isEmpty()
+                        && LIST.matcher(line.value).find()
+                ? Optional.of("has a list: give each value its own line" + literal)
+                : Optional.empty();
     }
 
     private static Optional<OptionSpec> option(CommandSpec spec, String name) {
@@ -182,7 +237,7 @@ public record OptionsFile(TextFile file, List<Line> lines) {
         }
         String name = given.get(command);
         OptionsFile file = read(path.get());
-        file.mistakes(root, name).stream()
+        file.wrongLines(root, name).stream()
                 .findFirst()
                 .ifPresent(mistake -> {
                     throw new StorageException(ErrorCode.INVALID, mistake);

@@ -42,6 +42,7 @@ class ClusterUnitsTest {
     private final MemoryCluster cluster = new MemoryCluster(() -> 1_000);
     private final VolumeView volume;
     private final Map<String, UnitState> states = new HashMap<>();
+    private final Map<String, List<String>> mistakes = new HashMap<>();
     private final List<String> steps = new ArrayList<>();
 
     /** What happens right after a step, such as "RESTART SERVER server-1". */
@@ -80,8 +81,20 @@ class ClusterUnitsTest {
 
     private ClusterUnits units() {
         Map<String, Units> machines = new HashMap<>();
-        MACHINES.forEach(
-                name -> machines.put(name, (action, unit) -> systemctl(name, action, unit)));
+        MACHINES.forEach(name ->
+                machines.put(
+                        name,
+                        new Units() {
+                            @Override
+                            public UnitState request(Action action, Unit unit) {
+                                return systemctl(name, action, unit);
+                            }
+
+                            @Override
+                            public List<String> mistakes(Unit unit) {
+                                return mistakes.getOrDefault(unit + " " + name, List.of());
+                            }
+                        }));
         return new ClusterUnits(machines, timeout, _ -> {});
     }
 
@@ -146,6 +159,14 @@ class ClusterUnitsTest {
         assertFails("'server-2' is down", this::restart);
         deadMachine = "server-3";
         assertFails("'server-3' cannot be controlled", this::restart);
+        assertEquals(List.of(), steps);
+    }
+
+    @Test
+    void restartsNothingIfADaemonWouldRefuseItsConfiguration() {
+        mistakes.put("SERVER server-3", List.of("server.conf: line 7 is refused"));
+
+        assertFails("on machine 'server-3', server.conf: line 7", this::restart);
         assertEquals(List.of(), steps);
     }
 
