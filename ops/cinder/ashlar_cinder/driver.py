@@ -143,10 +143,10 @@ class AshlarDriver(driver.VolumeDriver):
 
     def _policy(self, type_id: str | None) -> Json:
         if not type_id:
-            return self._defaults
+            return policy.with_min_copies(self._defaults)
         qos = volume_types.get_volume_type_qos_specs(type_id)["qos_specs"] or {}
-        return {**self._defaults,
-                **policy.of_type(volume_types.get_volume_type_extra_specs(type_id), qos)}
+        specs = volume_types.get_volume_type_extra_specs(type_id)
+        return policy.with_min_copies({**self._defaults, **policy.of_type(specs, qos)})
 
     def _clone(self, volume: objects.Volume, source: objects.Volume, snapshot: str | None) -> None:
         self._volume(volume).clone_from(

@@ -38,8 +38,13 @@ def defaults(mirrors: int, device_class: str) -> Json:
 
     Other settings are sent only if a type names them, because an earlier API refuses them.
     """
-    return {"mirrors": mirrors, "minInSync": 1, "minCopies": 1, "deviceClass": device_class,
+    return {"mirrors": mirrors, "minInSync": 1, "deviceClass": device_class,
             "strictZones": False, "iops": 0, "bytesPerSecond": 0, "burstSeconds": 0}
+
+
+def with_min_copies(policy: Json) -> Json:
+    """Adds the default minimum of copies as a number, because the API of 0.3.0 refuses 0."""
+    return {"minCopies": 2 if policy["mirrors"] >= 3 else 1, **policy}
 
 
 def of_type(extra_specs: Mapping[str, str], qos: Json) -> Json:

@@ -88,7 +88,7 @@ def set_min_copies(task: Task, volume: Volume) -> None:
     task.command("volume", "set", volume.name, "--mirrors", 3,
                  "--min-copies", task.rng.choice([2, 3]))
     task.await_healing()
-    task.command("volume", "set", volume.name, "--min-copies", 1)
+    task.command("volume", "set", volume.name, "--min-copies", task.rng.choice([0, 1]))
 
 
 @step

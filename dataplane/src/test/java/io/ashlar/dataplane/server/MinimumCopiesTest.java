@@ -73,6 +73,37 @@ final class MinimumCopiesTest {
         return cluster.metrics("server-1").registry().counter("nbd.payload.bytes").getCount();
     }
 
+    /** P6. */
+    @Test
+    void byDefaultTheLastMirrorServesReadsAndWritesWaitForASecondCopy() throws Exception {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                TestCluster cluster = new TestCluster(directory)) {
+            cluster.createVolume("db", 8 << 20);
+            try (NbdClient client = cluster.connect("server-1", "db")) {
+                client.write(0, block(1));
+            }
+            cluster.stop("server-1");
+            cluster.stop("server-3");
+            try (NbdClient client = cluster.connect("server-2", "db")) {
+                Future<Boolean> waiting = write(threads, client, BLOCK, 2);
+                Await.until("the status says that writes wait", 60, () -> writesWait(cluster));
+                assertArrayEquals(block(1), cluster.read("server-2", "db", BLOCK));
+                assertFalse(waiting.isDone());
+
+                cluster.start("server-3");
+                assertTrue(waiting.get());
+                assertEquals(2, cluster.inSync("db"));
+
+                cluster.stop("server-3");
+                Future<Boolean> late = write(threads, client, BLOCK, 3);
+                Await.until("writes wait again", 60, () -> writesWait(cluster));
+                assertFalse(late.isDone());
+                require(cluster, 1);
+                assertTrue(late.get());
+            }
+        }
+    }
+
     @Test
     void writesWaitUntilTheMirrorReturnsOrTheMinimumIsLowered() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

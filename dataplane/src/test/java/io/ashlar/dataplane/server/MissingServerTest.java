@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.metadata.model.VolumePolicy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -24,7 +25,7 @@ class MissingServerTest {
             throws Exception {
         try (TestCluster cluster = new TestCluster(directory);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            cluster.createVolume("v", 8 << 20);
+            cluster.createVolume("v", 8 << 20, 0, new VolumePolicy(3, 2).withMinCopies(1));
             try (NbdClient client = cluster.connect("server-1", "v")) {
                 cluster.stop("server-2");
                 cluster.stop("server-3");

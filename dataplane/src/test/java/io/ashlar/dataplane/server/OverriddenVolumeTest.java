@@ -9,6 +9,7 @@ import io.ashlar.dataplane.TestValues;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.VolumePolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -41,7 +42,7 @@ class OverriddenVolumeTest {
         byte[] recent = TestValues.random(2, 1 << 20);
         try (TestCluster cluster = new TestCluster(directory);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            cluster.createVolume("v", 8 << 20);
+            cluster.createVolume("v", 8 << 20, 0, new VolumePolicy(3, 2).withMinCopies(1));
             try (NbdClient client = cluster.connect("server-1", "v")) {
                 client.write(0, old);
                 client.flush();

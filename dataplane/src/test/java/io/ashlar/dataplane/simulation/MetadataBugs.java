@@ -186,6 +186,19 @@ final class MetadataBugs {
         }
     }
 
+    static final class SingleCopyByDefault extends OtherRows {
+        @Override
+        VolumeView granted(VolumeView v) {
+            VolumePolicy policy = v.volume().policy();
+            return with(v, policy.withMinCopies(Math.max(1, policy.givenMinCopies())));
+        }
+
+        @Override
+        ExtentRow other(ExtentRow row) {
+            return row;
+        }
+    }
+
     static final class NoMinimumOfCopies extends OtherRows {
         @Override
         VolumeView granted(VolumeView v) {

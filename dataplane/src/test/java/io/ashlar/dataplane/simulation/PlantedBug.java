@@ -57,6 +57,9 @@ enum PlantedBug {
     MIN_COPIES_IGNORED(
             "policy: a write is acknowledged on too few copies",
             MetadataBugs.NoMinimumOfCopies::new),
+    SINGLE_COPY_BY_DEFAULT(
+            "P6: the default policy acknowledges a write on one of three mirrors",
+            MetadataBugs.SingleCopyByDefault::new),
     RETIRED_TOO_EARLY(
             "a mirror retires before its replacement is in sync", PlacementBugs.TooEarly::new),
     NEW_MIRROR_TAKEN_FOR_OLD("a new mirror gets no full copy", PlacementBugs.NotNew::new),

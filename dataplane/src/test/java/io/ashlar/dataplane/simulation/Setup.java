@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.dataplane.message.Timing;
+import io.ashlar.metadata.model.VolumePolicy;
 import java.time.Duration;
 
 /**
@@ -59,6 +60,12 @@ record Setup(
                 rng.oneIn(4),
                 rng.oneIn(2) ? Timing.DEFAULT.idleAfter() : Nanos.millis(rng.between(1, 60)),
                 mirrors > 1 && rng.oneIn(5) ? (int) rng.between(2, mirrors) : 1);
+    }
+
+    /** Returns the volumes' policy. Two copies of three are left to its default. */
+    VolumePolicy policy() {
+        VolumePolicy policy = new VolumePolicy(mirrors, minInSync);
+        return mirrors == 3 && minCopies == 2 ? policy : policy.withMinCopies(minCopies);
     }
 
     /** Units of each volume. */

@@ -106,7 +106,10 @@ final class VersionDamage {
     private void wantMirrors(VolumeId volume, int count) {
         VolumePolicy now = world.metadata().tables().volumes().get(volume).orElseThrow().policy();
         if (count != now.mirrors() && count <= world.servers().size()) {
-            world.metadata().own(new Command.ConfigureVolume(volume, now, now.withMirrors(count)));
+            // The checkers expect the setup's minimum of copies, which a default could exceed.
+            VolumePolicy next =
+                    now.withMirrors(count).withMinCopies(Math.min(count, now.minCopies()));
+            world.metadata().own(new Command.ConfigureVolume(volume, now, next));
         }
     }
 

@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -113,8 +112,7 @@ final class World {
                                         "v" + number,
                                         setup.extents() * setup.extentBytes(),
                                         setup.extentBytes(),
-                                        new VolumePolicy(setup.mirrors(), setup.minInSync())
-                                                .withMinCopies(setup.minCopies())));
+                                        setup.policy()));
         if (!(made instanceof Answer.Volume(VolumeView view))) {
             throw new IllegalStateException("no volume: " + made);
         }

@@ -50,13 +50,15 @@ public final class EventCodec {
                 stamped.renumbered()
                         ? Events.Event.newBuilder().setRenumbered(event)
                         : event.toBuilder();
-        return p.setAtMillis(stamped.atMillis()).build();
+        return p.setAtMillis(stamped.atMillis()).setGroupLevel(stamped.groupLevel()).build();
     }
 
     static Stamped decodeStamped(Events.Event p) {
-        return p.hasRenumbered()
-                ? new Stamped(decode(p.getRenumbered()), p.getAtMillis(), true)
-                : new Stamped(decode(p), p.getAtMillis());
+        return new Stamped(
+                decode(p.hasRenumbered() ? p.getRenumbered() : p),
+                p.getAtMillis(),
+                p.hasRenumbered(),
+                p.getGroupLevel());
     }
 
     static Events.Event encode(Event event) {

@@ -112,7 +112,7 @@ final class IdCodec {
                         .setBurstMillis(value.limits().burst().toMillis())
                         .setDeviceClass(deviceClass(value.deviceClass()))
                         .setStrictZones(value.strictZones())
-                        .setMinCopies(value.minCopies() == 1 ? 0 : value.minCopies());
+                        .setMinCopies(value.givenMinCopies());
         value.key()
                 .ifPresent(key ->
                         p.setKey(
@@ -132,7 +132,7 @@ final class IdCodec {
                 p.hasKey() ? Optional.of(key(p.getKey())) : Optional.empty(),
                 deviceClass(p.getDeviceClass()),
                 p.getStrictZones(),
-                p.getMinCopies() == 0 ? 1 : p.getMinCopies());
+                p.getMinCopies());
     }
 
     static String deviceClass(Optional<DeviceClass> value) {

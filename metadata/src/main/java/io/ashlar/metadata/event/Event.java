@@ -90,7 +90,7 @@ public sealed interface Event {
     /**
      * The highest feature level that this version can apply, for events and for {@link Stamped}.
      */
-    int LEVEL = 16;
+    int LEVEL = 17;
 
     // The following constants are released. New code uses Feature.
 
@@ -207,6 +207,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (volume.policy().allowsSingleCopy()) {
+                return Feature.SINGLE_COPY.peerLevel();
+            }
             if (volume.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
                 return Feature.BLOCK_SIZES.peerLevel();
             }
@@ -303,6 +306,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (next.allowsSingleCopy()) {
+                return Feature.SINGLE_COPY.peerLevel();
+            }
             return next.hasMirrorRules()
                     ? Feature.MIRROR_RULES.peerLevel()
                     : Feature.POLICY_CHANGES.peerLevel();
@@ -1368,7 +1374,7 @@ public sealed interface Event {
             implements Event {
         @Override
         public int level() {
-            return SettingsRow.level(next);
+            return Math.max(policy.level(), SettingsRow.level(next));
         }
     }
 
@@ -1387,7 +1393,7 @@ public sealed interface Event {
 
         @Override
         public int level() {
-            return SettingsRow.level(settings);
+            return Math.max(creation.level(), SettingsRow.level(settings));
         }
     }
 

@@ -115,7 +115,9 @@ public enum Feature {
     /** Removal of old request ids. */
     REQUEST_EXPIRY(15, 0),
     /** Volumes that read from a backup or an NBD export while they copy it. */
-    EXTERNAL_SOURCES(16, 11);
+    EXTERNAL_SOURCES(16, 11),
+    /** A minimum of one copy for a volume with three or more mirrors. */
+    SINGLE_COPY(17, 0);
 
     private final int peerLevel;
     private final int serverLevel;

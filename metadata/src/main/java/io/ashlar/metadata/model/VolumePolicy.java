@@ -15,8 +15,8 @@ import java.util.UUID;
  * @param deviceClass the class of the devices that may store its mirrors; empty for any device
  * @param strictZones whether the mirrors of an extent must be in distinct zones. Otherwise they
  *     share a zone when no other is available
- * @param minCopies the number of mirrors, 1 to {@code mirrors}, that must store a write before it
- *     is acknowledged. While fewer are in sync, writes wait
+ * @param givenMinCopies the value of {@link #minCopies} that an operator has set, 1 to {@code
+ *     mirrors}, or 0 for the default. With fewer than three mirrors 1 lowers nothing, and becomes 0
  */
 public record VolumePolicy(
         int mirrors,
@@ -25,7 +25,7 @@ public record VolumePolicy(
         Optional<WrappedKey> key,
         Optional<DeviceClass> deviceClass,
         boolean strictZones,
-        int minCopies) {
+        int givenMinCopies) {
 
     /** The maximum number of mirrors of an extent. */
     public static final int MAX_MIRRORS = 8;
@@ -43,12 +43,32 @@ public record VolumePolicy(
         this(mirrors, minInSync, limits, Optional.empty());
     }
 
-    /**
-     * Creates a policy without placement rules, which acknowledges a write on a single copy if
-     * necessary.
-     */
+    /** Creates a policy without placement rules, and with the default minimum of copies. */
     public VolumePolicy(int mirrors, int minInSync, VolumeLimits limits, Optional<WrappedKey> key) {
-        this(mirrors, minInSync, limits, key, Optional.empty(), false, 1);
+        this(mirrors, minInSync, limits, key, Optional.empty(), false, 0);
+    }
+
+    /**
+     * Returns the number of servers that must store a write before it is acknowledged. While fewer
+     * are in sync, writes wait.
+     */
+    public int minCopies() {
+        return givenMinCopies > 0 ? givenMinCopies : defaultMinCopies(mirrors);
+    }
+
+    /** Requires a second copy wherever writes can then still continue with one server down. */
+    private static int defaultMinCopies(int mirrors) {
+        return mirrors >= 3 ? 2 : 1;
+    }
+
+    /** Returns the value that is stored for a given minimum of copies. */
+    static int storedMinCopies(int mirrors, int given) {
+        return given == 1 && defaultMinCopies(mirrors) == 1 ? 0 : given;
+    }
+
+    /** Whether an operator has lowered the minimum to one copy, which 0.3.0 cannot store. */
+    public boolean allowsSingleCopy() {
+        return givenMinCopies == 1;
     }
 
     /** Returns a copy with this number of mirrors, and lower minimums if necessary. */
@@ -60,26 +80,28 @@ public record VolumePolicy(
                 key,
                 deviceClass,
                 strictZones,
-                Math.min(count, minCopies));
+                Math.min(count, givenMinCopies));
     }
 
     /** Returns a copy with these rate limits. */
     public VolumePolicy withLimits(VolumeLimits other) {
         return new VolumePolicy(
-                mirrors, minInSync, other, key, deviceClass, strictZones, minCopies);
+                mirrors, minInSync, other, key, deviceClass, strictZones, givenMinCopies);
     }
 
     /** Returns a copy that requires this device class. */
     public VolumePolicy withDeviceClass(Optional<DeviceClass> other) {
-        return new VolumePolicy(mirrors, minInSync, limits, key, other, strictZones, minCopies);
+        return new VolumePolicy(
+                mirrors, minInSync, limits, key, other, strictZones, givenMinCopies);
     }
 
     /** Returns a copy with or without strict zones. */
     public VolumePolicy withStrictZones(boolean strict) {
-        return new VolumePolicy(mirrors, minInSync, limits, key, deviceClass, strict, minCopies);
+        return new VolumePolicy(
+                mirrors, minInSync, limits, key, deviceClass, strict, givenMinCopies);
     }
 
-    /** Returns a copy with this minimum number of copies. */
+    /** Returns a copy with this minimum number of copies; 0 for the default. */
     public VolumePolicy withMinCopies(int count) {
         return new VolumePolicy(mirrors, minInSync, limits, key, deviceClass, strictZones, count);
     }
@@ -89,20 +111,20 @@ public record VolumePolicy(
      * ignore these rules.
      */
     public boolean hasMirrorRules() {
-        return deviceClass.isPresent() || strictZones || minCopies > 1;
+        return deviceClass.isPresent() || strictZones || givenMinCopies > 1;
     }
 
     /** Whether both policies have the same device class, zone rule and minimum number of copies. */
     public boolean sameMirrorRules(VolumePolicy other) {
         return deviceClass.equals(other.deviceClass)
                 && strictZones == other.strictZones
-                && minCopies == other.minCopies;
+                && givenMinCopies == other.givenMinCopies;
     }
 
     /** Returns a copy with this wrapped key. */
     public VolumePolicy withKey(Optional<WrappedKey> other) {
         return new VolumePolicy(
-                mirrors, minInSync, limits, other, deviceClass, strictZones, minCopies);
+                mirrors, minInSync, limits, other, deviceClass, strictZones, givenMinCopies);
     }
 
     /** Whether both policies use the same volume key, however it is wrapped, or both use none. */
@@ -125,10 +147,11 @@ public record VolumePolicy(
                             + ", "
                             + minInSync);
         }
-        if (minCopies < 1 || minCopies > mirrors) {
+        if (givenMinCopies < 0 || givenMinCopies > mirrors) {
             throw new IllegalArgumentException(
-                    "the minimum number of copies must be 1 to the number of mirrors (%s): %s"
-                            .formatted(mirrors, minCopies));
+                    "the minimum number of copies must be 1 to the number of mirrors (%s), or 0 for the default: %s"
+                            .formatted(mirrors, givenMinCopies));
         }
+        givenMinCopies = storedMinCopies(mirrors, givenMinCopies);
     }
 }

@@ -35,11 +35,11 @@ public enum VolumeSetting {
     MIN_COPIES(
             "minCopies",
             Type.COUNT,
-            "1",
+            "0",
             Storage.POLICY,
             Feature.MIRROR_RULES,
             Inherited.ALWAYS,
-            "Writes wait while fewer than this many mirrors are in sync."),
+            "Writes wait while fewer than this many mirrors are in sync. 0 means 2 with three or more mirrors, and otherwise 1."),
     DEVICE_CLASS(
             "deviceClass",
             Type.CLASS,

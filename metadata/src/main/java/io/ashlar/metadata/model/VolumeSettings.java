@@ -38,6 +38,9 @@ public record VolumeSettings(Map<VolumeSetting, Object> values) {
     /** The policy of a new volume, unless the user changes it. */
     public static final VolumePolicy DEFAULT_POLICY = DEFAULTS.applyTo(new VolumePolicy(1, 1));
 
+    /** Marks a saved minimum of one copy as an operator's choice. */
+    private static final String SINGLE_COPY = "singleCopy";
+
     /** Copies the values, in the order of the declarations. */
     public VolumeSettings {
         values = Collections.unmodifiableMap(new TreeMap<>(values));
@@ -58,12 +61,20 @@ public record VolumeSettings(Map<VolumeSetting, Object> values) {
         return from(setting -> Optional.ofNullable(byKey.get(setting.key())));
     }
 
+    /** The reverse of {@link #toSaved}. */
+    public static VolumeSettings parseSaved(Map<String, String> saved) {
+        VolumeSettings all = parse(saved);
+        return all.get(MIN_COPIES).equals(1) && !saved.containsKey(SINGLE_COPY)
+                ? all.with(MIN_COPIES, 0)
+                : all;
+    }
+
     public static VolumeSettings of(VolumePolicy policy) {
         return new VolumeSettings(
                 Map.of(
                         MIRRORS, policy.mirrors(),
                         MIN_IN_SYNC, policy.minInSync(),
-                        MIN_COPIES, policy.minCopies(),
+                        MIN_COPIES, policy.givenMinCopies(),
                         DEVICE_CLASS,
                                 policy.deviceClass().map(DeviceClass::name).orElse(DeviceClass.ANY),
                         STRICT_ZONES, policy.strictZones(),
@@ -151,7 +162,10 @@ public record VolumeSettings(Map<VolumeSetting, Object> values) {
     public VolumeSettings withMirrors(int count) {
         return with(MIRRORS, count)
                 .with(MIN_IN_SYNC, Math.min(count, (int) get(MIN_IN_SYNC)))
-                .with(MIN_COPIES, Math.min(count, (int) get(MIN_COPIES)));
+                .with(
+                        MIN_COPIES,
+                        VolumePolicy.storedMinCopies(
+                                count, Math.min(count, (int) get(MIN_COPIES))));
     }
 
     /**
@@ -180,6 +194,19 @@ public record VolumeSettings(Map<VolumeSetting, Object> values) {
     public Map<String, String> toText() {
         Map<String, String> all = new TreeMap<>();
         values.forEach((setting, value) -> all.put(setting.key(), value.toString()));
+        return all;
+    }
+
+    /**
+     * Returns the values for a backup or another cluster. Release 0.3.0 writes the default minimum
+     * of copies as 1, and refuses 0. An operator's 1 therefore has a second key, which it ignores.
+     */
+    public Map<String, String> toSaved() {
+        Map<String, String> all = toText();
+        if (get(MIN_COPIES).equals(1)) {
+            all.put(SINGLE_COPY, "true");
+        }
+        all.replace(MIN_COPIES.key(), "0", "1");
         return all;
     }
 

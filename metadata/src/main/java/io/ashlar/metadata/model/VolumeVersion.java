@@ -32,7 +32,8 @@ public record VolumeVersion(
                         sizeBytes,
                         policy.mirrors(),
                         policy.minInSync(),
-                        policy.minCopies(),
+                        // Release 0.3.0 has 1 for the default.
+                        policy.allowsSingleCopy() ? "single" : Math.max(1, policy.givenMinCopies()),
                         policy.deviceClass().map(DeviceClass::name).orElse(""),
                         policy.strictZones(),
                         policy.limits().iops(),

@@ -692,6 +692,9 @@ public final class Schema {
      * names.
      */
     private static StorageFormat formatOfVolume(VolumeRow row) {
+        if (row.policy().allowsSingleCopy()) {
+            return StorageFormat.SAFE_DEFAULTS;
+        }
         if (RequiredAuthentication.isRecordedIn(row.publications())) {
             return StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION;
         }

@@ -38,7 +38,9 @@ public enum StorageFormat {
     /** Machines, named backup stores, and the other rows that need feature level 15. */
     MACHINES(11),
     /** External sources, without which a volume lacks data. */
-    EXTERNAL_SOURCES(12);
+    EXTERNAL_SOURCES(12),
+    /** A minimum of one copy, and the other rows that need feature level 17. */
+    SAFE_DEFAULTS(13);
 
     private final int number;
 

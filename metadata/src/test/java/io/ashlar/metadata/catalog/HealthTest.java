@@ -450,7 +450,7 @@ class HealthTest extends CatalogFixture {
         List<String> shared = List.of("m1@10.0.0.1:7100", "m2@10.0.0.2:7100", "m3@10.0.0.3:7100");
 
         assertEquals(
-                new FailureTolerance(2, 2, Limit.MIRRORS, List.of(), 1),
+                new FailureTolerance(2, 1, Limit.MIRRORS, List.of(), 1),
                 tolerance(db, apart, Set.of()));
         assertEquals(
                 new FailureTolerance(1, 1, Limit.METADATA, List.of(), 1),

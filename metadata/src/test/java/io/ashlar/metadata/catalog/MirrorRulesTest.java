@@ -82,7 +82,7 @@ class MirrorRulesTest extends CatalogFixture {
     @Test
     void theMinimumOfCopiesIsAtMostTheNumberOfMirrors() {
         assertThrows(IllegalArgumentException.class, () -> PLAIN.withMinCopies(4));
-        assertThrows(IllegalArgumentException.class, () -> PLAIN.withMinCopies(0));
+        assertThrows(IllegalArgumentException.class, () -> PLAIN.withMinCopies(-1));
         assertEquals(2, PLAIN.withMinCopies(3).withMirrors(2).minCopies());
     }
 

@@ -38,7 +38,10 @@ class ProblemsTest extends CatalogFixture {
 
         assertEquals(List.of(new VolumeHealth(3, 1)), health());
         assertEquals(1, status().volumesDegraded());
-        Problem problem = status().problems().getFirst();
+        assertEquals(
+                "writes to volume 'db' wait: it has 1 of the 2 in-sync copies that it requires; bring back its other mirrors, or accept the risk with 'ashlar volume set db --min-copies 1'",
+                status().problems().getFirst().message());
+        Problem problem = status().problems().get(1);
         assertEquals(Problem.DEGRADED, problem.kind());
         assertEquals(
                 "volume 'db' has 1 of 3 mirrors; not reachable: server-2, server-3",

@@ -86,7 +86,7 @@ class GoldenTest {
     void whatTheLogHasBesidesAnEventComesBack() {
         for (Event event : Samples.events()) {
             for (boolean renumbered : new boolean[] {false, true}) {
-                Stamped stamped = new Stamped(event, 1_795_000_000_000L, renumbered);
+                Stamped stamped = new Stamped(event, 1_795_000_000_000L, renumbered, 0);
                 byte[] bytes = EventCodec.toBytes(stamped);
                 assertEquals(List.of(stamped), BatchCodec.events(ByteBuffer.wrap(bytes)));
             }

@@ -328,7 +328,7 @@ class StoreTest {
     void holdsTheReplayOfTheEventsHoweverTheyAreBatched(long seed, @TempDir Path directory) {
         List<Stamped> log =
                 Drawn.run(new MemoryTables(), seed, 2000).stream()
-                        .map(event -> new Stamped(event, 1, true))
+                        .map(event -> new Stamped(event, 1, true, 0))
                         .toList();
         MemoryTables memory = new MemoryTables();
         memory.putTally(memory.tally().withLevel(Stamped.BATCHED));

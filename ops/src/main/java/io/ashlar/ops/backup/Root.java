@@ -119,7 +119,7 @@ record Root(Backup backup, Extension extension) {
         return new Backups.Original(
                 extension.blockBytes,
                 extension.labels,
-                VolumeSettings.parse(saved.map(SavedVolume::settings).orElse(Map.of()))
+                VolumeSettings.parseSaved(saved.map(SavedVolume::settings).orElse(Map.of()))
                         .with(VolumeSetting.COMPRESSION, VolumeCompression.of(extension.labels)),
                 saved.map(SavedVolume::extentBytes).orElse(0L),
                 saved.map(SavedVolume::schedules).orElse(List.of()).stream()

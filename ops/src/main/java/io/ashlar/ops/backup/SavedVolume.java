@@ -85,7 +85,7 @@ record SavedVolume(
 
         return new SavedVolume(
                 volume.extentBytes(),
-                VolumeSettings.of(volume, details.settings()).toText(),
+                VolumeSettings.of(volume, details.settings()).toSaved(),
                 details.identity().map(DiskIdentity::toString).orElse(""),
                 !volume.publications().hosts().isEmpty(),
                 details.schedules().stream().map(Schedule::of).toList());

@@ -99,8 +99,8 @@ public final class FailoverWarnings {
         if (!own.identity().equals(source.identity())) {
             lacking.add("another NVMe UUID");
         }
-        VolumeSettings here = VolumeSettings.parse(own.settings());
-        VolumeSettings there = VolumeSettings.parse(source.settings());
+        VolumeSettings here = VolumeSettings.parseSaved(own.settings());
+        VolumeSettings there = VolumeSettings.parseSaved(source.settings());
         VolumeSettings different =
                 there.differingFrom(here)
                         .only(setting ->

@@ -175,11 +175,11 @@ final class SettingsCopy {
 
     /** Copies each value separately, because this cluster may refuse some. */
     private void copySettings(Member member, boolean first) {
-        VolumeSettings own = VolumeSettings.parse(member.own.settings());
+        VolumeSettings own = VolumeSettings.parseSaved(member.own.settings());
         int mirrors = (int) own.get(VolumeSetting.MIRRORS);
         VolumeSettings previous =
-                VolumeSettings.parse(member.previous.settings()).withMirrors(mirrors);
-        VolumeSettings.parse(member.source.settings())
+                VolumeSettings.parseSaved(member.previous.settings()).withMirrors(mirrors);
+        VolumeSettings.parseSaved(member.source.settings())
                 .withMirrors(mirrors)
                 .only(VolumeSetting::isReplicated)
                 .differingFrom(own)

@@ -92,7 +92,8 @@ public record OverrideReport(
         return """
         Extent %d continues with mirror %d; abandoned: %s.
         Do not restart an abandoned server until 'ashlar volume show %s' shows a coordinator and
-        no pending override. The server's mirror is then overwritten.\
+        no pending override. The server's mirror is then overwritten.
+        Writes wait while the volume has too few copies: 'ashlar status' then lists the remedies.\
         """
                 .formatted(extent, mirror, abandoned(), volume);
     }

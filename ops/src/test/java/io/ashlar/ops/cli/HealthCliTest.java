@@ -60,7 +60,9 @@ class HealthCliTest extends OnFakeSite {
         assertContains(ashlar("volume list"), "degraded 2/3");
         assertContains(condition(), "'readable':'unknown','writable':'unknown'");
         assertFalse(json(0, "status").path("volumesUnavailable").isNumber());
-        assertContains(ashlar("explain db"), "1 more server. This counts only mirrors");
+        assertContains(
+                ashlar("explain db"),
+                "1 more server. Writes would wait after the failure of 1 server. This counts only mirrors");
         assertContains(ashlar("explain"), "server-3 is down");
     }
 

@@ -105,6 +105,7 @@ class RevertIT {
                 "--reason",
                 "test",
                 "--accept-loss");
+        cluster.ashlar("volume", "set", "data", "--min-copies", "1");
 
         cluster.ashlar("snapshot", "revert", "data@monday", "--yes", "--force");
         try (BulkClient client = cluster.attach("server-3", "data")) {

@@ -95,7 +95,7 @@ final class LeasePlans {
                                     encrypted ? "encrypted" : published ? "published" : "a clone",
                                     server));
         }
-        if (volume.policy().minCopies() > 1) {
+        if (volume.policy().givenMinCopies() > 1) {
             checkMinCopies(volume, server, Optional.ofNullable(report));
         }
         if (report != null && !Feature.ENCRYPTION.supportedBy(report) && encrypted) {

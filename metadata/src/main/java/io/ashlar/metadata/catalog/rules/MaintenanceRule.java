@@ -234,7 +234,7 @@ public final class MaintenanceRule {
                         copies,
                         volume.policy().mirrors(),
                         required(volume.policy(), check),
-                        volume.policy().minCopies() > 1 ? " for its --min-copies" : "",
+                        volume.policy().givenMinCopies() > 1 ? " for its --min-copies" : "",
                         causes.isEmpty() ? "" : " (" + String.join(", ", causes) + ")");
     }
 

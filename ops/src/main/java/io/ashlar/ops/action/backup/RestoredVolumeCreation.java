@@ -109,7 +109,8 @@ final class RestoredVolumeCreation {
         VolumePolicy failed = policies.get(refusals.size());
         for (VolumePolicy next : policies.subList(refusals.size(), policies.size())) {
             if (next.mirrors() < failed.mirrors()
-                    || !next.withMinCopies(failed.minCopies()).sameMirrorRules(failed)) {
+                    || !next.deviceClass().equals(failed.deviceClass())
+                    || next.strictZones() != failed.strictZones()) {
                 return true;
             }
             refusals.add(String.valueOf(failure.getMessage()));
@@ -137,7 +138,7 @@ final class RestoredVolumeCreation {
                                 exact.withStrictZones(false),
                                 anywhere,
                                 fewer,
-                                fewer.withMinCopies(1))
+                                fewer.withMinCopies(0))
                         .filter(policy -> !policy.equals(exact))
                         .toList();
         return Stream.of(

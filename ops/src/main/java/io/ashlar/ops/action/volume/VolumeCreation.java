@@ -144,6 +144,13 @@ public final class VolumeCreation {
 
     private static List<Setting> mirrorRules(VolumePolicy policy) {
         List<Setting> settings = new ArrayList<>();
+        if (policy.allowsSingleCopy()) {
+            settings.add(
+                    new Setting(
+                            Feature.SINGLE_COPY,
+                            row -> row.policy().allowsSingleCopy(),
+                            VolumeSettingsChange::singleCopyIgnored));
+        }
         if (policy.hasMirrorRules()) {
             settings.add(
                     new Setting(

@@ -4,8 +4,11 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSetting.Storage;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
@@ -37,7 +40,19 @@ public final class VolumeSettingsChange {
     }
 
     public VolumeView run(VolumeSettings wanted) {
+        boolean singleCopy = wanted.get(VolumeSetting.MIN_COPIES).equals(1);
+        if (singleCopy
+                && metadata.mayIgnoreSettings()
+                && wanted.applyTo(metadata.volume(volume).volume().policy()).allowsSingleCopy()
+                && metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).events()
+                        < Feature.SINGLE_COPY.peerLevel()) {
+            throw singleCopyIgnored();
+        }
         VolumeView changed = change(wanted);
+        // The client of an API token cannot ask for the level, and the leader may have changed.
+        if (singleCopy && changed.volume().policy().minCopies() > 1) {
+            throw singleCopyIgnored();
+        }
         return wanted.in(Storage.POLICY).isEmpty()
                 ? changed
                 : CoordinatorRefresh.await(metadata, changed);
@@ -124,6 +139,12 @@ public final class VolumeSettingsChange {
 
     private static VolumeView submit(MetadataRequests client, Command command) {
         return client.submit(command, Answer.Volume.class).view();
+    }
+
+    static StorageException singleCopyIgnored() {
+        return new StorageException(
+                ErrorCode.WRONG_VERSION,
+                "the metadata group runs a version that cannot store --min-copies 1 for three or more mirrors: upgrade its peers, or use --mirrors 2");
     }
 
     static StorageException rulesIgnored() {

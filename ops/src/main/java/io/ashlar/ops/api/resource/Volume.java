@@ -143,7 +143,8 @@ record Volume(
                 row.sizeBytes(),
                 row.blockBytes(),
                 row.labels(),
-                new Policy(settings.byKey()),
+                new Policy(
+                        settings.with(VolumeSetting.MIN_COPIES, row.policy().minCopies()).byKey()),
                 row.policy().key().isPresent(),
                 VolumeCompression.of(row.labels()).toString(),
                 row.parent().isPresent(),

@@ -37,7 +37,7 @@ public record MemberSettings(
                 volume.name(),
                 !volume.formerNames().isEmpty(),
                 identity.toString(),
-                settings.toText(),
+                settings.toSaved(),
                 volume.labels(),
                 backedUp);
     }

@@ -1,0 +1,99 @@
+package io.ashlar.metadata.catalog;
+
+import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.acquireLease;
+import static io.ashlar.metadata.catalog.Cluster.answerOf;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
+import static io.ashlar.metadata.catalog.Cluster.eventOf;
+import static io.ashlar.metadata.catalog.Cluster.refusal;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.metadata.model.VolumeVersion;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** P6: the minimum of copies follows the number of mirrors, unless an operator has set it. */
+class DefaultMinCopiesTest extends CatalogFixture {
+
+    private static final VolumePolicy DEFAULT = VolumeSettings.DEFAULT_POLICY;
+    private static final VolumePolicy SINGLE = DEFAULT.withMinCopies(1);
+
+    private VolumeRow db;
+
+    @BeforeEach
+    void begin() {
+        startServers(4);
+        db = volumeAfter(createVolume("db", GIB, DEFAULT));
+    }
+
+    private int minCopiesAfter(String key, int value) {
+        Command change = new Command.ChangeSettings("db", Map.of(key, String.valueOf(value)));
+        return volumeAfter(change).policy().minCopies();
+    }
+
+    @Test
+    void theDefaultFollowsTheNumberOfMirrors() {
+        assertEquals(2, db.policy().minCopies());
+        assertEquals(1, minCopiesAfter("mirrors", 2));
+        assertEquals(1, minCopiesAfter("mirrors", 1));
+        assertEquals(2, minCopiesAfter("mirrors", 4));
+    }
+
+    @Test
+    void anOperatorsValueStaysUntilItIsReset() {
+        assertEquals(1, minCopiesAfter("minCopies", 1));
+        assertEquals(1, minCopiesAfter("mirrors", 4));
+        assertNotEquals(VolumeVersion.of(db).tag(), VolumeVersion.of(row(db.id())).tag());
+        assertEquals(2, minCopiesAfter("minCopies", 2));
+        assertEquals(2, minCopiesAfter("mirrors", 2));
+        assertEquals(1, minCopiesAfter("minCopies", 0));
+    }
+
+    @Test
+    void oneCopyOfTwoMirrorsIsNoConsentToOneOfThree() {
+        minCopiesAfter("mirrors", 2);
+        minCopiesAfter("minCopies", 1);
+        assertEquals(2, minCopiesAfter("mirrors", 3));
+    }
+
+    @Test
+    void onlyASingleCopyNeedsAllPeersUpgraded() {
+        GroupState mixed = Cluster.group(Cluster.able(tables), Map.of("a@a:1", 17, "b@b:1", 16));
+        for (Command command :
+                List.of(
+                        createVolume("new", GIB, SINGLE),
+                        new Command.CreateWithSettings(
+                                createVolume("new", GIB, SINGLE),
+                                Map.of("deleteProtection", "true")),
+                        new Command.ConfigureVolume(db.id(), DEFAULT, SINGLE),
+                        new Command.ChangeSettings("db", Map.of("minCopies", "1")))) {
+            assertEquals(
+                    ErrorCode.WRONG_VERSION,
+                    refusal(answerOf(Planner.plan(tables, mixed, command))));
+        }
+        eventOf(Planner.plan(tables, mixed, createVolume("new", GIB, DEFAULT)));
+        eventOf(Planner.plan(tables, mixed, acquireLease(db.id(), 1)));
+    }
+
+    private static VolumePolicy restored(Map<String, String> saved) {
+        return VolumeSettings.parseSaved(saved).applyTo(DEFAULT);
+    }
+
+    @Test
+    void savedSettingsTellAnOperatorsOneFromTheDefaultOfEarlierReleases() {
+        assertEquals(DEFAULT, restored(Map.of("mirrors", "3", "minCopies", "1")));
+        for (VolumePolicy policy : List.of(DEFAULT, SINGLE, DEFAULT.withMinCopies(2))) {
+            Map<String, String> saved = VolumeSettings.of(policy).toSaved();
+            assertEquals(policy, restored(saved));
+            assertNotEquals("0", saved.get("minCopies"), "0.3.0 would refuse it");
+        }
+    }
+}
