@@ -59,7 +59,7 @@ def proxmox(stage: Stage) -> None:
         ] == [("base-200-disk-0", 0), (None, 65536)], LIMIT)
         expect("the inventory", api.inventory(), [
             "base-200-disk-0", "base-200-disk-0@pve-__first__", "base-200-disk-0@pve-second",
-            "base-200-disk-0@template", "vm-100-disk-0", "vm-300-disk-0*", "vm-300-disk-1*"])
+            "base-200-disk-0@template", "vm-100-disk-0", "vm-300-disk-0", "vm-300-disk-1*"])
         for each in (template, clone, copy, disk):
             node.call("vdisk_free", each)
         expect("the inventory", api.inventory(), [])

@@ -6,7 +6,8 @@ package Ashlar::Proxmox::Disk;
 use strict;
 use warnings;
 
-use File::Path qw(make_path);
+use File::Path    qw(make_path);
+use Sys::Hostname qw(hostname);
 
 use Ashlar::Proxmox::Api;
 use Ashlar::Proxmox::Nvme;
@@ -28,6 +29,12 @@ sub link_path {
     my ($path) = ("$storeid/$name" . ($snapshot ? "\@$snapshot" : q{})) =~ m{\A(\w[\w.-]*/\w[\w.@-]*)\z}a
         or die "Ashlar: invalid name of a disk or snapshot\n";
     return "/dev/ashlar/$path";
+}
+
+# Returns the name of this node's temporary snapshots. No snapshot of Proxmox has a dot in its name.
+sub export_snapshot {
+    my ($node) = hostname() =~ /\A([\w-]*)/a;
+    return "export.$node";
 }
 
 sub _host {
@@ -171,7 +178,7 @@ sub grow {
 # Returns the snapshots of Proxmox by their names.
 sub snapshots {
     my ($self) = @_;
-    return { map { $_->{name} =~ /\A\Q$SNAPSHOT_PREFIX\E(.+)/ ? ($1 => $_) : () }
+    return { map { $_->{name} =~ /\A\Q$SNAPSHOT_PREFIX\E([^.]+)\z/ ? ($1 => $_) : () }
             $self->{api}->list("$self->{url}/snapshots") };
 }
 

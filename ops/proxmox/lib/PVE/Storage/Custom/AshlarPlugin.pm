@@ -410,11 +410,33 @@ sub _check_stream {
     return;
 }
 
-# The disk stays active, because a guest may use it. The next deactivation ends that.
+# A snapshot stays active, because a guest may use it. The next deactivation ends that.
 sub volume_export {
     my ($class, $scfg, $storeid, $stream, $volname, $format, $snapname, @history) = @_;
     _check_stream($format, @history);
-    Ashlar::Proxmox::Stream::send_disk($stream, $class->map_volume($storeid, $scfg, $volname, $snapname));
+    my $send = sub {
+        my ($snapshot) = @_;
+        Ashlar::Proxmox::Stream::send_disk($stream, $class->map_volume($storeid, $scfg, $volname, $snapshot));
+        return 1;
+    };
+    if ($snapname) {
+        $send->($snapname);
+        return;
+    }
+
+    # A guest may write meanwhile. Each step gets a time limit of its own.
+    my $disk      = sub { $class->_disk($storeid, $scfg, $volname) };
+    my $temporary = Ashlar::Proxmox::Disk::export_snapshot();
+    $class->_complete($storeid, $scfg, $volname)->delete_snapshot($temporary);    # of a killed export
+    my $done = eval {
+        local @SIG{qw(HUP INT PIPE TERM)} = (sub { die "Ashlar: the export was interrupted\n" }) x 4;
+        $disk->()->take_snapshot($temporary);
+        $send->($temporary);
+    };
+    chomp(my $error = $@);
+    eval { $disk->()->delete_snapshot($temporary); 1 }
+        or warn "Ashlar: the snapshot $temporary of $volname remains until its next export: $@\n";
+    die "$error\n" if !$done;
     return;
 }
 

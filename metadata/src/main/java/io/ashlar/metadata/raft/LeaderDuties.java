@@ -27,6 +27,7 @@ import io.ashlar.metadata.catalog.periodic.RequestExpiry;
 import io.ashlar.metadata.catalog.periodic.SelectorSync;
 import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
+import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Impairments;
@@ -542,6 +543,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(MaintenanceExpiry.due(view, observed.nowMillis()));
             due.addAll(deletedVolumes.due(view, observed.nowMillis(), now));
             due.addAll(requests.due(view, now));
+            due.addAll(TemporarySnapshotExpiry.due(view, observed.nowMillis()));
             due.addAll(slowDevices.due(view, now));
             problemLogger.poll(() -> Reader.problems(view, observed), System::nanoTime);
         }

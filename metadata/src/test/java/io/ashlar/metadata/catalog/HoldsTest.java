@@ -11,6 +11,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Hold;
@@ -20,6 +21,7 @@ import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.TemporaryHold;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +81,23 @@ class HoldsTest {
 
     private List<Hold> holds() {
         return ((Answer.Holds) cluster.catalog.ask(new Query.ListHolds(Optional.empty()))).holds();
+    }
+
+    @Test
+    void onlyATemporarySnapshotIsDeletedWhenItsProcessHasDied() {
+        SnapshotRow temporary = fire();
+        cluster.accepted(hold(false));
+        cluster.accepted(
+                new Command.HoldSnapshot(
+                        new HoldRow(
+                                TemporaryHold.id(temporary.key()), temporary.key(), "an export", 0),
+                        false));
+        cluster.now += TemporaryHold.TIMEOUT.toMillis();
+        assertEquals(List.of(), TemporarySnapshotExpiry.due(cluster.tables, cluster.now - 1));
+
+        TemporarySnapshotExpiry.due(cluster.tables, cluster.now).forEach(cluster::accepted);
+        assertEquals(List.of(oldest), cluster.tables.snapshots().rows());
+        assertEquals(List.of(), TemporarySnapshotExpiry.due(cluster.tables, cluster.now));
     }
 
     @Test

@@ -14,9 +14,13 @@ import io.ashlar.metadata.catalog.periodic.RequestExpiry;
 import io.ashlar.metadata.catalog.periodic.SelectorSync;
 import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
+import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
+import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.TemporaryHold;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,6 +37,7 @@ enum PeriodicTask {
     MAINTENANCE(MaintenanceExpiry.class),
     DELETED_VOLUMES(DeletedVolumeExpiry.class),
     REQUESTS(RequestExpiry.class),
+    TEMPORARY_SNAPSHOTS(TemporarySnapshotExpiry.class),
     SLOW_DEVICES(SlowDevices.class);
 
     private static final int MAX_WAIT_STEPS = 10;
@@ -65,6 +70,9 @@ enum PeriodicTask {
                             new DeletedVolumeExpiry(0, 0)
                                     .due(c.tables, c.millis, c.millis * 1_000_000);
                     case REQUESTS -> c.requests.due(c.tables, c.nanos);
+                    case TEMPORARY_SNAPSHOTS ->
+                            TemporarySnapshotExpiry.due(
+                                    c.tables, c.millis + TemporaryHold.TIMEOUT.toMillis());
                     case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
                 };
         due.forEach(c.storage::checkAutomatic);
@@ -120,6 +128,12 @@ enum PeriodicTask {
                 c.tables.requests().put(c.newId(), new VolumeId(c.source.id().value()));
                 c.requests = new RequestExpiry();
                 c.requests.watch(c.tables, c.nanos - RequestExpiry.RETENTION.toNanos());
+            }
+            case TEMPORARY_SNAPSHOTS -> {
+                SnapshotKey key = c.source.key();
+                c.submit(
+                        new Command.HoldSnapshot(
+                                new HoldRow(TemporaryHold.id(key), key, "an export", 0), false));
             }
             case SLOW_DEVICES ->
                     c.latencies =

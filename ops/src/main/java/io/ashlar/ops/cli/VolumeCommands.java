@@ -6,13 +6,13 @@ import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DeletePermanently;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ReadVolume;
-import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.HostPaths;
@@ -30,6 +30,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.rewrite.VolumeRewrite;
 import io.ashlar.ops.action.server.MirrorMoves;
+import io.ashlar.ops.action.snapshot.StableRead;
 import io.ashlar.ops.action.source.LiveImport;
 import io.ashlar.ops.action.volume.ClientReconnect;
 import io.ashlar.ops.action.volume.CopyWarnings;
@@ -674,7 +675,7 @@ final class VolumeCommands {
             return;
         }
         session.print(
-                transfer(name)
+                transfer(session.volume(name))
                         .importFrom(
                                 Path.of(source),
                                 format,
@@ -684,9 +685,12 @@ final class VolumeCommands {
     }
 
     @LongRunning(until = "the image is written", local = true)
-    @Command(name = "export", description = "Writes a volume to a disk image.")
+    @Command(
+            name = "export",
+            description =
+                    "Writes one instant of a volume, or a snapshot, to a disk image. Clients may go on writing.")
     void exportImage(
-            @Parameters(paramLabel = "NAME") String name,
+            @Parameters(paramLabel = "NAME[@SNAPSHOT]") String name,
             @Parameters(paramLabel = "FILE") Path file,
             @Option(
                             names = "--format",
@@ -696,14 +700,19 @@ final class VolumeCommands {
                                     "The image's format: raw, qcow2 or any other that qemu-img writes "
                                             + "(default: ${DEFAULT-VALUE}).")
                     String format) {
-        session.print(transfer(name).exportTo(file, format));
+        Warnings warnings = new Warnings(session, progress);
+        ImageTransfer transfer =
+                transfer(
+                        session.volumeOrRetained(
+                                SnapshotName.of(name).map(SnapshotName::volume).orElse(name)));
+        session.print(
+                new StableRead(session, "export", warnings)
+                        .run(name, snapshot -> transfer.exportTo(snapshot, file, format)));
+        warnings.succeeded();
     }
 
-    private ImageTransfer transfer(String name) {
-        return new ImageTransfer(
-                session.ask(new ShowVolume(name), Answer.Volume.class).view(),
-                session,
-                () -> CopyProgress.of(session, progress));
+    private ImageTransfer transfer(VolumeView view) {
+        return new ImageTransfer(view, session, () -> CopyProgress.of(session, progress));
     }
 
     @Command(

@@ -94,6 +94,7 @@ class CatalogCommandsTest {
             train: CreateVolume
             token create: CreateToken CreateLimitedToken
             token revoke: RevokeToken
+            volume export: PlanSnapshots HoldSnapshot ReleaseHold DeleteSnapshot
             remote add: SetRemote
             remote set: SetRemote
             remote remove: RemoveRemote
@@ -114,7 +115,7 @@ class CatalogCommandsTest {
     /** These submit no catalog command, although the servers that they use or start may. */
     private static final String NOT_SUBMITTING =
             """
-            volume etag, volume export, volume handover, volume list, volume reconnect, volume show,
+            volume etag, volume handover, volume list, volume reconnect, volume show,
             mount, unmount, machine list, machine tokens, machine adopt, cluster shutdown, cluster start,
             csi-share, host-key list, host-key show, backup serve, source list, source wait,
             snapshot diff, snapshot list, snapshot mark, snapshot schedules,

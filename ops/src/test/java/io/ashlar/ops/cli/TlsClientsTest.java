@@ -45,6 +45,17 @@ class TlsClientsTest extends CommandRunner {
             succeeds("volume import db " + image + " --format raw");
             succeeds("volume export db " + root.resolve("out.raw"));
             assertEquals(-1, Files.mismatch(image, root.resolve("out.raw")));
+            fails("qemu-img", "volume export db --format unknown " + root.resolve("failed"));
+            assertFalse(Files.exists(root.resolve("failed")));
+            assertFalse(ashlar(0, "snapshot list db").contains("export-"), out);
+
+            succeeds("snapshot create db@kept");
+            succeeds("volume publish db --node vm");
+            for (String source : List.of("db", "db@kept")) {
+                succeeds("volume export " + source + " " + root.resolve(source));
+                assertEquals(-1, Files.mismatch(image, root.resolve(source)));
+            }
+            succeeds("volume unpublish db");
 
             String uri = "nbds://" + server.address();
             succeeds("volume show db", uri + "/db");

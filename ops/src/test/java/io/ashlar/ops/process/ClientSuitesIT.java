@@ -1,15 +1,21 @@
 package io.ashlar.ops.process;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.ops.attach.BulkClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -150,6 +156,48 @@ class ClientSuitesIT {
                     "--verify_fatal=1",
                     "--verify_state_save=0",
                     "--fsync=64");
+        }
+    }
+
+    /** The client counts in two blocks that ext4 does not use, at opposite ends of the volume. */
+    @Test
+    void anExportIsOneInstantWhileAClientWrites() throws IOException {
+        volume("busy", "96MiB");
+        Path image = Ext4Image.make(scratch, 24, 80);
+        cluster.ashlar("volume", "import", "busy", image.toString());
+        Path exported = scratch.resolve("exported.img");
+        int last = (96 << 20) - Long.BYTES;
+        long before = 1;
+        long count;
+        try (BulkClient client = cluster.attach("server-1", "busy")) {
+            writeCount(client, before, last);
+            CompletableFuture<String> export =
+                    CompletableFuture.supplyAsync(
+                            () -> cluster.ashlar("volume", "export", "busy", exported.toString()),
+                            Thread::startVirtualThread);
+            for (count = before; !export.isDone(); count++) {
+                writeCount(client, count, last);
+            }
+            var _ = export.join();
+        }
+
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(exported));
+        long first = bytes.getLong(0);
+        long lag = first - bytes.getLong(last);
+        assertTrue(
+                first > before && first < count - 1, "the client wrote before and after " + first);
+        assertTrue(lag == 0 || lag == 1, "the last block is behind the first by " + lag);
+        byte[] expected = Arrays.copyOf(Files.readAllBytes(image), bytes.capacity());
+        assertArrayEquals(expected, bytes.putLong(0, 0).putLong(last, 0).array());
+        run("e2fsck", "-fn", exported.toString());
+        assertFalse(cluster.ashlar("snapshot", "list", "busy").contains("export-"));
+    }
+
+    private static void writeCount(BulkClient client, long count, long last) {
+        for (long offset : List.of(0L, last)) {
+            client.write(
+                    offset, ByteBuffer.allocate(Long.BYTES).putLong(count).array(), 0, Long.BYTES);
+            client.flush();
         }
     }
 

@@ -12,13 +12,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Replaces an image file atomically. The new image is written in a temporary directory beside the
- * old file, and then moved into place. It has its final file name from the start, because some
- * formats store that name inside the image.
+ * Creates or replaces an image file atomically. The image is written in a temporary directory
+ * beside the file, and then moved into place. It has its final file name from the start, because
+ * some formats store that name inside the image.
  */
 final class ImageReplacement {
 
@@ -31,56 +30,41 @@ final class ImageReplacement {
     }
 
     /**
-     * Writes an image. An existing regular file is replaced atomically if a file with the same
-     * owner and mode can be created beside it. Any other target, such as a block device, is written
-     * in place.
+     * Writes an image. A file that is replaced keeps its owner and mode. A target that is no file,
+     * such as a block device, is written in place.
      *
      * @param target the name to pass to qemu-img
      * @param writer writes the image to the path that it receives
      */
     static void write(Path target, Consumer<Path> writer) {
-        Optional<ImageReplacement> staged = Optional.empty();
+        if (!target.isAbsolute() || (Files.exists(target) && !Files.isRegularFile(target))) {
+            writer.accept(target);
+            return;
+        }
         try {
-            if (target.isAbsolute() && Files.isRegularFile(target)) {
-                staged = staged(target.toRealPath());
-            }
-            if (staged.isPresent()) {
-                staged.get().write(writer);
-            } else {
-                writer.accept(target);
-            }
+            Path destination =
+                    Files.exists(target, LinkOption.NOFOLLOW_LINKS) ? target.toRealPath() : target;
+            Path directory =
+                    Files.createTempDirectory(destination.resolveSibling(""), ".ashlar-export-");
+            new ImageReplacement(destination, directory).write(writer);
         } catch (IOException e) {
             throw new StorageException(
-                    ErrorCode.IO, "cannot write " + target + ": " + Reason.of(e), e);
+                    ErrorCode.IO,
+                    "cannot write %s: %s; name a new file in a writable directory"
+                            .formatted(target, Reason.of(e)),
+                    e);
         }
     }
 
-    /**
-     * Creates the temporary file with the destination's owner and mode, or returns empty if it
-     * cannot.
-     */
-    private static Optional<ImageReplacement> staged(Path destination) throws IOException {
-        Path directory;
-        try {
-            directory =
-                    Files.createTempDirectory(destination.resolveSibling(""), ".ashlar-export-");
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-        ImageReplacement image = new ImageReplacement(destination, directory);
-        try {
-            Files.createFile(image.file());
+    private void create() throws IOException {
+        Files.createFile(file());
+        if (Files.exists(destination)) {
             for (String attribute : new String[] {"unix:uid", "unix:gid", "unix:mode"}) {
-                Object wanted =
-                        Files.getAttribute(destination, attribute, LinkOption.NOFOLLOW_LINKS);
-                if (!wanted.equals(Files.getAttribute(image.file(), attribute))) {
-                    Files.setAttribute(image.file(), attribute, wanted);
+                Object wanted = Files.getAttribute(destination, attribute);
+                if (!wanted.equals(Files.getAttribute(file(), attribute))) {
+                    Files.setAttribute(file(), attribute, wanted);
                 }
             }
-            return Optional.of(image);
-        } catch (IOException e) {
-            image.discard();
-            return Optional.empty();
         }
     }
 
@@ -90,6 +74,7 @@ final class ImageReplacement {
 
     private void write(Consumer<Path> writer) throws IOException {
         try (IfEnded _ = new IfEnded(this::discard)) {
+            create();
             writer.accept(file());
             try (FileChannel channel = FileChannel.open(file(), StandardOpenOption.WRITE)) {
                 channel.force(true);

@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.Progress;
@@ -98,25 +99,24 @@ public final class ImageTransfer {
     }
 
     /**
-     * Writes the volume to an image. An existing file is replaced only when the new one is
-     * complete.
+     * Writes a snapshot of the volume to an image. The file appears, or is replaced, only when the
+     * image is complete.
      */
-    public TransferReport exportTo(Path file, String format) {
+    public TransferReport exportTo(SnapshotRow snapshot, Path file, String format) {
         long startNanos = System.nanoTime();
-        RewriteRow.refusal(view.volume())
-                .ifPresent(reason -> {
-                    throw new StorageException(ErrorCode.IN_USE, reason);
-                });
-        long bytes = view.volume().sizeBytes();
+        long bytes = snapshot.sizeBytes();
         return access.with(
-                view.volume().name(),
+                new SnapshotName(view.volume().name(), snapshot.name()).toString(),
                 uri -> {
+                    // By default, qemu-img does not flush its target.
                     ImageReplacement.write(
                             DiskImage.located(file),
                             target ->
                                     copy(
                                             bytes,
                                             List.of(
+                                                    "-t",
+                                                    "writeback",
                                                     "-f",
                                                     "raw",
                                                     "-O",

@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli.image;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
@@ -62,6 +63,19 @@ class ImageReplacementTest {
         assertEquals(List.of(image), files());
         assertEquals(
                 "rw-rw----", PosixFilePermissions.toString(Files.getPosixFilePermissions(image)));
+    }
+
+    @Test
+    void aNewImageAppearsOnlyWhenItIsComplete() throws IOException {
+        Path created = directory.resolve("new.img");
+        ImageReplacement.write(
+                created,
+                file -> {
+                    put(file, "new");
+                    assertFalse(Files.exists(created));
+                });
+        assertEquals("new", Files.readString(created));
+        assertEquals(List.of(image, created), files());
     }
 
     @Test
