@@ -5,17 +5,15 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.source.ImageHeader;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -35,64 +33,52 @@ record DiskImage(Path file, String format, long bytes) {
     /** An exit code of {@code qemu-img check}. */
     private static final int CHECK_FOUND_CORRUPTION = 2;
 
-    /** qemu-img's protocol prefixes, as in {@code rbd:pool/image}. */
+    /** qemu-img's prefixes for remote images, as in {@code rbd:pool/image}. */
     private static final Set<String> PROTOCOLS =
-            Set.of("rbd", "nbd", "nfs", "ssh", "iscsi", "gluster", "json");
-
-    /** A fixed VHD is a raw image with this footer, which qemu-img's format detection misses. */
-    private static final String VHD_FOOTER = "conectix";
-
-    private static final int VHD_FOOTER_BYTES = 512;
+            Set.of("rbd", "nbd", "nfs", "ssh", "iscsi", "gluster");
 
     /** A VHD is padded to whole cylinders, so it may be larger than its source disk. */
     private static final long VHD_CYLINDER = 16 * 255 * 512;
-
-    /** The magic numbers of compressed files and archives. */
-    private static final Map<String, String> COMPRESSION_MAGIC =
-            Map.of(
-                    "1f8b08", "gzip",
-                    "fd377a585a00", "xz",
-                    "28b52ffd", "zstd",
-                    "425a68", "bzip2",
-                    "504b0304", "zip",
-                    "377abcaf271c", "7z");
 
     /**
      * Inspects an image.
      *
      * @param givenFormat the image's format; if empty, it is detected, with raw as the fallback
-     * @throws StorageException {@code INVALID} if no format is given and the file is compressed or
-     *     refers to other files. The latter is refused because a guest could write such a header to
-     *     its raw disk, and so make the import read a file of the host.
+     * @throws StorageException {@code INVALID} if the image refers to other files, because its
+     *     author could name any file of this machine; or if it is compressed, and no format is
+     *     given
      */
     static DiskImage of(Tool qemuImg, Path name, Optional<String> givenFormat) {
         Path file = located(name);
         if (file.isAbsolute() && !Files.exists(file)) {
             throw new StorageException(ErrorCode.NOT_FOUND, "there is no file " + name);
         }
-        if (givenFormat.isPresent()) {
-            return as(givenFormat.get(), file, info(qemuImg, file, "-f", givenFormat.get()));
+        ImageHeader header =
+                new ImageHeader(
+                        file.isAbsolute()
+                                ? bytes(file, 0, ImageHeader.BYTES)
+                                : remoteStart(qemuImg, file));
+        if (givenFormat.isEmpty() && header.compression().isPresent()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "%s is compressed with %s: unpack it first, or add --format raw to import its bytes unchanged"
+                            .formatted(name, header.compression().get()));
         }
-        JsonNode info = info(qemuImg, file);
+        Optional<String> known =
+                givenFormat
+                        .or(header::format)
+                        .or(() -> Optional.of("vpc").filter(_ -> endsAsVhd(file)));
+        if (known.filter(header::namesOtherFiles).isPresent()) {
+            throw namesOtherFiles(name, known.get());
+        }
+        JsonNode info =
+                known.map(format -> info(qemuImg, file, "-f", format))
+                        .orElseGet(() -> info(qemuImg, file));
         String format = info.get("format").asText();
-        if (!format.equals(RAW)) {
-            refuseExternalFiles(name, file, format, info);
-            return as(format, file, info);
+        if (info.has("backing-filename")) {
+            throw namesOtherFiles(name, format);
         }
-        if (!file.isAbsolute()) {
-            return as(RAW, file, info);
-        }
-        if (endsAsVhd(file)) {
-            return as("vpc", file, info(qemuImg, file, "-f", "vpc"));
-        }
-        compression(file)
-                .ifPresent(compression -> {
-                    throw new StorageException(
-                            ErrorCode.INVALID,
-                            "%s is compressed with %s: unpack it first, or add --format raw to import its bytes unchanged"
-                                    .formatted(name, compression));
-                });
-        return as(RAW, file, info);
+        return new DiskImage(file, format, info.get("virtual-size").asLong());
     }
 
     /**
@@ -105,10 +91,6 @@ record DiskImage(Path file, String format, long bytes) {
                         && name.toString().contains(":")
                         && !Files.exists(name);
         return remote ? name : name.toAbsolutePath();
-    }
-
-    private static DiskImage as(String format, Path file, JsonNode info) {
-        return new DiskImage(file, format, info.get("virtual-size").asLong());
     }
 
     /**
@@ -189,36 +171,42 @@ record DiskImage(Path file, String format, long bytes) {
         return qemuImg.json(arguments.toArray(String[]::new));
     }
 
-    private static void refuseExternalFiles(Path name, Path file, String format, JsonNode info) {
-        List<String> others = new ArrayList<>();
-        info.findValuesAsText("full-backing-filename").forEach(others::add);
-        info.findValuesAsText("data-file").forEach(others::add);
-        for (JsonNode extent : info.at("/format-specific/data/extents")) {
-            // The parts of a multi-file image are accepted only from the same directory.
-            Path part = file.resolveSibling(extent.path("filename").asText()).normalize();
-            if (!file.resolveSibling("").normalize().equals(part.getParent())) {
-                others.add(part.toString());
-            }
-        }
-        if (!others.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "%s looks like %s and also reads data from %s: add --format %s if that is intended, or --format raw if it is a raw image"
-                            .formatted(name, format, String.join(", ", others), format));
-        }
+    private static StorageException namesOtherFiles(Path name, String format) {
+        return new StorageException(
+                ErrorCode.INVALID,
+                "as a %s image, %s needs other files, which an import does not read: if you trust it, merge them with 'qemu-img convert -O qcow2' first; if it is a raw disk, add --format raw"
+                        .formatted(format, name));
     }
 
+    /** qemu-img's format detection misses a fixed VHD. */
     private static boolean endsAsVhd(Path file) {
-        return new String(bytes(file, -VHD_FOOTER_BYTES, 8), StandardCharsets.ISO_8859_1)
-                .equals(VHD_FOOTER);
+        return file.isAbsolute()
+                && ImageHeader.isVhdFooter(
+                        bytes(file, -ImageHeader.VHD_FOOTER_BYTES, ImageHeader.VHD_FOOTER_BYTES));
     }
 
-    private static Optional<String> compression(Path file) {
-        String start = HexFormat.of().formatHex(bytes(file, 0, 8));
-        return COMPRESSION_MAGIC.entrySet().stream()
-                .filter(one -> start.startsWith(one.getKey()))
-                .map(Map.Entry::getValue)
-                .findFirst();
+    private static byte[] remoteStart(Tool qemuImg, Path image) {
+        try {
+            Path copy = Files.createTempFile("ashlar-import-", ".raw").toAbsolutePath();
+            try {
+                qemuImg.run(
+                        "dd",
+                        "-f",
+                        RAW,
+                        "-O",
+                        RAW,
+                        "count=1",
+                        "bs=" + ImageHeader.BYTES,
+                        "if=" + image,
+                        "of=" + copy);
+                return Files.readAllBytes(copy);
+            } finally {
+                Files.delete(copy);
+            }
+        } catch (IOException e) {
+            throw new StorageException(
+                    ErrorCode.IO, "cannot use a file in TMPDIR: " + Reason.of(e), e);
+        }
     }
 
     /** Reads up to {@code count} bytes. A negative {@code at} counts from the end of the file. */

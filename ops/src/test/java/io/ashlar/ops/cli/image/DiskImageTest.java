@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ class DiskImageTest {
         "qcow2, compat=1.1",
         "qcow2, compat=0.10",
         "vmdk, subformat=monolithicSparse",
-        "vmdk, subformat=monolithicFlat",
+        "qed, table_size=4",
         "vmdk, subformat=streamOptimized",
         "vhdx, subformat=dynamic",
         "vdi, static=off",
@@ -87,14 +88,45 @@ class DiskImageTest {
         assertEquals("raw", DiskImage.of(QEMU_IMG, file, Optional.of("raw")).format());
     }
 
-    /** Otherwise a guest could write such a header to its disk and get a host file read. */
+    private static void assertRefused(Path file, String format) {
+        for (Optional<String> given : List.of(Optional.<String>empty(), Optional.of(format))) {
+            String why = failureMessage(() -> DiskImage.of(QEMU_IMG, file, given));
+            assertTrue(why.contains("needs other files"), why);
+        }
+        assertEquals("raw", DiskImage.of(QEMU_IMG, file, Optional.of("raw")).format());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "qcow2, 'backing_fmt=vmdk,backing_file=OTHER'",
+        "qcow, 'backing_fmt=vmdk,backing_file=OTHER'",
+        "qed, 'backing_fmt=vmdk,backing_file=OTHER'",
+        "vmdk, 'backing_fmt=vmdk,backing_file=OTHER'",
+        "qcow2, data_file=OTHER",
+        "vmdk, subformat=monolithicFlat",
+        "vmdk, subformat=twoGbMaxExtentSparse"
+    })
+    void refusesAnImageThatNamesAnotherFile(String format, String options) {
+        Path other = made("other", "-f", "vmdk");
+        assertRefused(
+                made("a.img", "-f", format, "-o", options.replace("OTHER", other.toString())),
+                format);
+    }
+
+    /** A sparse VMDK without a capacity stands for its descriptor. Type 4 is a differencing VHD. */
+    @ParameterizedTest
+    @CsvSource({"vmdk, 12, 0", "vpc, 60, 4"})
+    void refusesAHeaderThatRefersToOtherFiles(String format, int offset, int value)
+            throws IOException {
+        Path file = made("a.img", "-f", format);
+        Files.write(file, ByteBuffer.wrap(Files.readAllBytes(file)).putInt(offset, value).array());
+        assertRefused(file, format);
+    }
+
     @Test
-    void refusesBackingFilesUnlessTheFormatIsGiven() {
-        Path secret = made("secret", "-f", "raw");
-        Path file = made("a.img", "-f", "qcow2", "-b", secret.toString(), "-F", "raw");
-        String why = refusal(file);
-        assertTrue(why.contains(secret.toString()) && why.contains("--format qcow2"), why);
-        assertEquals("qcow2", DiskImage.of(QEMU_IMG, file, Optional.of("qcow2")).format());
+    void aJsonDescriptionIsOnlyAFileName() {
+        Path name = Path.of("json:{\"file.filename\":\"" + made("other", "-f", "raw") + "\"}");
+        assertTrue(refusal(name).contains("there is no file"));
     }
 
     @Test
