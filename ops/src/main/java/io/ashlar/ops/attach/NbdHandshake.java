@@ -63,7 +63,7 @@ final class NbdHandshake {
         }
 
         private Export described(ByteBuffer info) {
-            if (info.remaining() != 10) {
+            if (info.remaining() != EXPORT_BYTES) {
                 throw protocolError("the server's export information is malformed");
             }
             return new Export(info.getLong(), Short.toUnsignedInt(info.getShort()), volume);
@@ -86,6 +86,7 @@ final class NbdHandshake {
     private static final int FIXED_NEWSTYLE = 1;
     private static final int NO_ZEROES = 2;
     private static final int FLAGS = FIXED_NEWSTYLE | NO_ZEROES;
+    private static final int EXPORT_NAME = 1;
     private static final int STARTTLS = 5;
     private static final int GO = 7;
     private static final int STRUCTURED_REPLY = 8;
@@ -99,12 +100,15 @@ final class NbdHandshake {
     private static final int ACK = 1;
     private static final int INFO = 3;
     private static final int META_CONTEXT = 4;
+    private static final int ERR_UNSUP = 0x80000001;
     private static final int ERR_TLS_REQD = 0x80000005;
     private static final int INFO_EXPORT = 0;
     private static final int INFO_DESCRIPTION = 2;
 
     private static final int GREETING_BYTES = 18;
     private static final int REPLY_BYTES = 20;
+    private static final int EXPORT_BYTES = 10;
+    private static final int PADDING_BYTES = 124;
     private static final int MAX_PAYLOAD = 64 << 10;
 
     private static final String TLS_REQUIRED = "the server requires TLS; add --tls DIR";
@@ -115,16 +119,34 @@ final class NbdHandshake {
         this.wire = wire;
     }
 
-    /** Reads the server's greeting, which is sent at once, and answers with the client flags. */
+    /**
+     * Reads the server's greeting, which is sent at once, and answers with the client flags.
+     *
+     * @throws StorageException unless the server uses the fixed newstyle handshake
+     */
     void begin() {
+        if (!greet().fixed()) {
+            throw protocolError("not an NBD server: invalid greeting");
+        }
+    }
+
+    /**
+     * What a server's greeting says.
+     *
+     * @param fixed whether it survives an option that it does not know
+     * @param padded whether its reply to NBD_OPT_EXPORT_NAME ends with zeros
+     */
+    record Greeting(boolean fixed, boolean padded) {}
+
+    /** Like {@link #begin}, with any newstyle server. */
+    Greeting greet() {
         ByteBuffer greeting = ByteBuffer.wrap(wire.receive(GREETING_BYTES));
         int flags = greeting.getShort(16);
-        if (greeting.getLong() != GREETING
-                || greeting.getLong() != OPTION
-                || (flags & FIXED_NEWSTYLE) == 0) {
+        if (greeting.getLong() != GREETING || greeting.getLong() != OPTION) {
             throw protocolError("not an NBD server: invalid greeting");
         }
         wire.send(ByteBuffer.allocate(4).putInt(flags & FLAGS).array());
+        return new Greeting((flags & FIXED_NEWSTYLE) != 0, (flags & NO_ZEROES) == 0);
     }
 
     /**
@@ -316,6 +338,30 @@ final class NbdHandshake {
      * @throws StorageException with the server's reason if it refuses
      */
     Export go(String volume) {
+        return goIfSupported(volume)
+                .orElseThrow(() -> protocolError("the server does not support NBD_OPT_GO"));
+    }
+
+    /** Like {@link #go}, but falls back to NBD_OPT_EXPORT_NAME on the same connection. */
+    Export open(String export, Greeting server) {
+        Optional<Export> opened = server.fixed() ? goIfSupported(export) : Optional.empty();
+        if (opened.isPresent()) {
+            return opened.get();
+        }
+        sendOption(EXPORT_NAME, export.getBytes(StandardCharsets.UTF_8));
+        try {
+            byte[] reply = wire.receive(EXPORT_BYTES + (server.padded() ? PADDING_BYTES : 0));
+            return new Export(-1, 0, Optional.empty())
+                    .described(ByteBuffer.wrap(reply, 0, EXPORT_BYTES));
+        } catch (StorageException e) { // this option can only be refused by disconnecting
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "the server may have no export '%s': %s".formatted(export, e.getMessage()),
+                    e);
+        }
+    }
+
+    private Optional<Export> goIfSupported(String volume) {
         byte[] name = volume.getBytes(StandardCharsets.UTF_8);
         sendOption(
                 GO,
@@ -329,7 +375,9 @@ final class NbdHandshake {
         while (true) {
             Reply reply = reply(GO);
             if (reply.kind == ACK && export.bytes() >= 0) {
-                return export;
+                return Optional.of(export);
+            } else if (reply.kind == ERR_UNSUP) {
+                return Optional.empty();
             } else if (reply.kind == INFO && reply.payload.remaining() >= 2) {
                 export = export.with(reply.payload);
             } else {

@@ -41,18 +41,18 @@ final class OutsideConnector {
         Transport wire = socket;
         try {
             socket.connect();
-            new NbdHandshake(socket).begin();
+            NbdHandshake.Greeting server = new NbdHandshake(socket).greet();
             if (address.tls()) {
                 new NbdHandshake(socket).startStandardTls();
                 wire = TlsTransport.start(socket, engine(address));
             }
             NbdHandshake handshake = new NbdHandshake(wire);
-            boolean structured = handshake.offersStructuredReplies();
+            boolean structured = server.fixed() && handshake.offersStructuredReplies();
             List<Integer> contexts =
                     structured
                             ? handshake.selectIfOffered(address.export(), ALLOCATION)
                             : List.of();
-            NbdHandshake.Export export = handshake.go(address.export());
+            NbdHandshake.Export export = handshake.open(address.export(), server);
             return BulkConnection.start(
                     new BulkConnection.Peer(address.endpoint(), wire, socket::close),
                     new BulkConnection.Negotiated(

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** The options of {@code volume import} that describe the new volume of a live import. */
 final class LiveImportOptions {
 
-    private static final Set<String> FOR_IMAGES = Set.of("--format", "--force", "--no-snapshot");
+    private static final Set<String> FOR_IMAGES = Set.of("--force", "--no-snapshot");
 
     @Option(
             names = "--live",
@@ -47,7 +47,7 @@ final class LiveImportOptions {
      * Returns the volume to create, or empty without {@code --live}. Refuses the other kind's
      * options.
      */
-    Optional<LiveImport.Target> target(String name) {
+    Optional<LiveImport.Target> target(String name, Optional<String> format) {
         if (!live) {
             if (blockBytes.isPresent() || masterKey.isPresent() || !settings.given().isEmpty()) {
                 throw usage("the settings of a new volume need --live");
@@ -59,13 +59,20 @@ final class LiveImportOptions {
                 throw usage("--live cannot be combined with " + option.longestName());
             }
         }
+        if (!format.orElse("raw").equals("raw")) {
+            throw usage(
+                    "--live cannot be combined with --format "
+                            + format.get()
+                            + ": give that to qemu-nbd");
+        }
         return Optional.of(
                 new LiveImport.Target(
                         name,
                         settings.given(),
                         VolumeCreation.newKey(masterKey),
                         blockBytes.orElse(VolumeRow.DEFAULT_BLOCK_BYTES),
-                        Map.of()));
+                        Map.of(),
+                        format.isPresent()));
     }
 
     private ParameterException usage(String message) {

@@ -666,7 +666,7 @@ final class VolumeCommands {
                     Optional<String> format,
             @Mixin OverwriteOptions options) {
         Warnings warnings = new Warnings(session, progress);
-        Optional<LiveImport.Target> target = live.target(name);
+        Optional<LiveImport.Target> target = live.target(name, format);
         if (target.isPresent()) {
             long startNanos = System.nanoTime();
             new LiveImport(session, warnings).run(UUID.randomUUID(), source, target.get());

@@ -42,6 +42,10 @@ class NbdImageTest {
     enum Behaviour {
         /** It has neither structured replies nor block status. */
         OLD,
+        /** It also lacks NBD_OPT_GO. */
+        WITHOUT_GO,
+        /** It knows only NBD_OPT_EXPORT_NAME, and disconnects after any other option. */
+        NOT_FIXED,
         STRUCTURED,
         OMITS_DATA,
         FAILS_READS,
@@ -50,6 +54,11 @@ class NbdImageTest {
 
     /** Serves one connection to an image of ones, whose block status has runs of any length. */
     private static NbdImage open(Behaviour behaviour, int... status) throws IOException {
+        return open("nbd", behaviour, status);
+    }
+
+    private static NbdImage open(String scheme, Behaviour behaviour, int... status)
+            throws IOException {
         ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Thread.startVirtualThread(() -> {
             try (listener;
@@ -64,13 +73,26 @@ class NbdImageTest {
                 // The client has left.
             }
         });
-        return NbdImage.open(NbdAddress.parse("nbd://127.0.0.1:" + listener.getLocalPort()));
+        return NbdImage.open(NbdAddress.parse(scheme + "://127.0.0.1:" + listener.getLocalPort()));
     }
 
     private static void negotiate(Behaviour behaviour, DataInputStream in, DataOutputStream out)
             throws IOException {
-        out.write(NbdHandshake.greeting().array());
+        boolean fixed = behaviour != Behaviour.NOT_FIXED;
+        out.write(NbdHandshake.greeting().putShort(16, (short) (fixed ? 3 : 0)).array());
         in.readInt();
+        while (!fixed || behaviour == Behaviour.WITHOUT_GO) {
+            in.readLong();
+            int option = in.readInt();
+            in.skipNBytes(in.readInt());
+            if (option == 1) {
+                out.write(ByteBuffer.allocate(fixed ? 10 : 134).putLong(SIZE).array());
+                return;
+            } else if (!fixed) {
+                throw new IOException("unknown option");
+            }
+            reply(out, option, 0x80000001, new byte[0]);
+        }
         for (int option = 0; option != 7; ) {
             in.readLong();
             option = in.readInt();
@@ -121,7 +143,7 @@ class NbdImageTest {
                 behaviour == Behaviour.FAILS_READS
                         ? 5
                         : behaviour == Behaviour.SHUTS_DOWN ? 108 : 0;
-        if (error != 0 || behaviour == Behaviour.OLD) {
+        if (error != 0 || behaviour.compareTo(Behaviour.STRUCTURED) < 0) {
             out.write(
                     ByteBuffer.allocate(16)
                             .putInt(0x67446698)
@@ -148,7 +170,7 @@ class NbdImageTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"OLD", "STRUCTURED"})
+    @EnumSource(names = {"OLD", "WITHOUT_GO", "NOT_FIXED", "STRUCTURED"})
     void readsEndWithZerosBeyondTheImage(Behaviour behaviour) throws IOException {
         byte[] expected = new byte[3 * Blocks.SIZE];
         Arrays.fill(expected, 0, Blocks.SIZE + 512, (byte) 1);
@@ -157,6 +179,12 @@ class NbdImageTest {
             assertEquals(List.of(6L * Blocks.SIZE), image.dataBytes(1 << 20));
             assertEquals(BlockRuns.of(PageImage.HOLE, 9), image.status(6, 9));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WITHOUT_GO", "NOT_FIXED"})
+    void anAddressWithTlsIsNeverOpenedInPlainText(Behaviour behaviour) {
+        assertThrows(StorageException.class, () -> open("nbds", behaviour));
     }
 
     @Test

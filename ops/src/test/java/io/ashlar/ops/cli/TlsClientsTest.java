@@ -11,6 +11,7 @@ import io.ashlar.ops.doctor.AccessCheck;
 import io.ashlar.ops.process.TlsServer;
 import io.ashlar.ops.process.TlsServer.ClientAuthority;
 import io.ashlar.ops.testing.MemoryCluster;
+import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -62,6 +63,19 @@ class TlsClientsTest extends CommandRunner {
             succeeds("volume create new --size 1MiB --mirrors 1", uri + "/new");
             succeeds("volume publish new --node vm", uri + "/new:1");
             assertEquals(List.of(), AccessCheck.of(server.cluster().servers(), true));
+        }
+    }
+
+    @Test
+    void aLiveImportRefusesAnExportThatHoldsAnImageFile() throws IOException {
+        TlsServer.requireQemu();
+        Path image = root.resolve("vm.qcow2");
+        new Tool("qemu-img", "qemu-utils").run("create", "-f", "qcow2", image.toString(), "1G");
+        try (TlsServer server = start(TlsMode.OPTIONAL, "anonymous * ro", "daemon * rw")) {
+            succeeds("volume import db " + image + " --format raw");
+            String live = "volume import vm nbd://" + server.address() + "/db --live --mirrors 1";
+            fails("qemu-nbd --format=qcow2", live);
+            fails("runner", live + " --format raw");
         }
     }
 

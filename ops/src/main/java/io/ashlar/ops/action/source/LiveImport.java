@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.source;
 
+import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -15,8 +16,10 @@ import io.ashlar.ops.action.volume.NewSource;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.attach.NbdAddress;
 import io.ashlar.ops.attach.NbdImage;
+import io.ashlar.ops.source.ImageHeader;
 import io.ashlar.ops.source.SourceImage;
 import io.ashlar.ops.source.SourceSamples;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -29,13 +32,15 @@ public final class LiveImport {
      * What the new volume is to be.
      *
      * @param key the key of an encrypted volume
+     * @param raw whether the export is a raw disk, even if it looks like an image file
      */
     public record Target(
             String name,
             VolumeSettings settings,
             Optional<WrappedKey> key,
             int blockBytes,
-            Map<String, String> labels) {}
+            Map<String, String> labels,
+            boolean raw) {}
 
     private final ClusterAccess cluster;
     private final VolumeSources sources;
@@ -78,6 +83,9 @@ public final class LiveImport {
             if (image.bytes() == 0) {
                 throw new StorageException(ErrorCode.INVALID, "the NBD export is empty");
             }
+            if (!target.raw) {
+                requireRawDisk(image);
+            }
             RewriteSource source =
                     new RewriteSource(
                             RewriteSource.Kind.IMPORT, address, "", image.bytes(), "", "", false);
@@ -100,6 +108,36 @@ public final class LiveImport {
             InitialCopies.warning(created).ifPresent(warnings);
             return created.volume();
         }
+    }
+
+    private static void requireRawDisk(SourceImage image) {
+        ImageHeader header = new ImageHeader(bytesAt(image, 0));
+        long footer = Math.max(0, image.bytes() - ImageHeader.VHD_FOOTER_BYTES);
+        header.format()
+                .or(() ->
+                        Optional.of("vpc")
+                                .filter(_ -> ImageHeader.isVhdFooter(bytesAt(image, footer))))
+                .map(format ->
+                        "a %s image: export it with 'qemu-nbd --format=%s'"
+                                .formatted(format, format))
+                .or(() ->
+                        header.compression()
+                                .map("a file that is compressed with %s: unpack it"::formatted))
+                .ifPresent(content -> {
+                    throw new StorageException(
+                            ErrorCode.INVALID,
+                            "the NBD export holds %s, or give the format raw to import its bytes unchanged"
+                                    .formatted(content));
+                });
+    }
+
+    /** Returns the bytes from an offset to the end of its block; none if that is unreadable. */
+    private static byte[] bytesAt(SourceImage image, long offset) {
+        return image.block(offset >> Blocks.SHIFT)
+                .map(block ->
+                        Arrays.copyOfRange(
+                                block.bytes(), (int) (offset % Blocks.SIZE), Blocks.SIZE))
+                .orElse(new byte[0]);
     }
 
     /**

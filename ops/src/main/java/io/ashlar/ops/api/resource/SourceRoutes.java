@@ -47,7 +47,10 @@ final class SourceRoutes {
                     Optional<Integer> blockSize,
             Optional<Boolean> encrypted,
             Optional<Policy> policy,
-            Optional<Map<String, String>> labels) {}
+            Optional<Map<String, String>> labels,
+            @JsonPropertyDescription(
+                            "Imports an export that looks like an image file, such as qcow2, unchanged. By default that is refused.")
+                    Optional<Boolean> raw) {}
 
     private final ApiSettings settings;
     private final JobRunner jobs;
@@ -99,7 +102,8 @@ final class SourceRoutes {
                         Policy.given(wanted.policy),
                         settings.newKey(wanted.encrypted.orElse(false)),
                         wanted.blockSize.orElse(VolumeRow.DEFAULT_BLOCK_BYTES),
-                        call.labels(wanted.labels));
+                        call.labels(wanted.labels),
+                        wanted.raw.orElse(false));
         return jobs.start(
                 call,
                 name,
