@@ -5,17 +5,22 @@ import io.ashlar.common.config.Printable;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import jakarta.mail.Address;
 import jakarta.mail.MessagingException;
+import jakarta.mail.SendFailedException;
 import jakarta.mail.Session;
 import jakarta.mail.Transport;
 import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers messages by SMTP. */
 final class MailSender implements Sender {
@@ -63,9 +68,23 @@ final class MailSender implements Sender {
                 Transport.send(mail, settings.user(), settings.secret());
             }
         } catch (MessagingException e) {
+            if (e instanceof SendFailedException partial
+                    && !addresses(partial.getValidSentAddresses()).isEmpty()) {
+                List<Address> refused = new ArrayList<>(to);
+                refused.removeAll(addresses(partial.getValidSentAddresses()));
+                throw new IOException(
+                        PARTIAL
+                                + refused
+                                + ": "
+                                + Reason.of(Objects.requireNonNullElse(e.getCause(), e)));
+            }
             throw new IOException(
                     e.getMessage() + (e.getCause() == null ? "" : ": " + Reason.of(e.getCause())));
         }
+    }
+
+    private static List<Address> addresses(Address @Nullable [] array) {
+        return array == null ? List.of() : List.of(array);
     }
 
     private Properties properties() {
@@ -86,6 +105,7 @@ final class MailSender implements Sender {
                         "quitwait", false)
                 .forEach((name, value) -> properties.put("mail.smtp." + name, value.toString()));
         properties.put("mail.smtp.ssl.socketFactory", tls.getSocketFactory());
+        properties.put("mail.smtp.sendpartial", "true");
         properties.put("mail.smtp.socketFactory.fallback", "false");
         properties.put("mail.from", from.getAddress()); // also the domain of the message id
         return properties;

@@ -96,7 +96,8 @@ final class ReceiverSession {
                             due.announced().isEmpty() && situation.problems().isEmpty()),
                     new Delivery(due.announced(), "", row.testsRequested()),
                     now);
-        } else if (!delivery.failure().isEmpty()) {
+        } else if (!delivery.failure().isEmpty()
+                && !delivery.failure().startsWith(Sender.PARTIAL)) {
             start(Message.reachableAgain(cluster, delivery.failure()), unchanged, now);
         }
     }
@@ -164,8 +165,14 @@ final class ReceiverSession {
             LOG.warn("cannot notify {}: {}", row, failure);
         }
         inFlight = Optional.empty();
-        delivery = new Delivery(delivery.announced(), failure, sent.onSuccess.testsDone());
-        retryAt = now + backoff.next().toNanos();
+        // A repetition would reach only those recipients that have the message.
+        boolean partial = failure.startsWith(Sender.PARTIAL);
+        delivery =
+                new Delivery(
+                        (partial ? sent.onSuccess : delivery).announced(),
+                        failure,
+                        sent.onSuccess.testsDone());
+        retryAt = partial ? now : now + backoff.next().toNanos();
         pingAt = retryAt - pingAt < 0 ? retryAt : pingAt;
     }
 

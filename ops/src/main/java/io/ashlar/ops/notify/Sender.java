@@ -19,6 +19,9 @@ interface Sender {
     /** The timeout of a delivery. A sender applies it to each step, and its caller to the whole. */
     Duration TIMEOUT = Duration.ofSeconds(20);
 
+    /** Begins the message of a failure after which the other recipients have the message. */
+    String PARTIAL = "not delivered to ";
+
     /**
      * Delivers a message.
      *

@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
@@ -24,6 +25,10 @@ final class WebhookSender implements Sender {
 
     /** ntfy turns a longer body into an attachment, and Slack splits it. */
     private static final int MAX_CHAT_BYTES = 3900;
+
+    /** What healthchecks.io answers, with status 200, to a URL that it does not know. */
+    private static final byte[] UNKNOWN_CHECK =
+            "OK (not found)".getBytes(StandardCharsets.US_ASCII);
 
     private static final int MAX_PORT = 65_535;
 
@@ -69,7 +74,13 @@ final class WebhookSender implements Sender {
         try {
             HttpResponse<InputStream> response =
                     client.send(request(message), HttpResponse.BodyHandlers.ofInputStream());
-            response.body().close();
+            try (InputStream body = response.body()) {
+                if (settings.kind() == ReceiverSettings.Kind.WATCHDOG
+                        && Arrays.equals(UNKNOWN_CHECK, body.readNBytes(UNKNOWN_CHECK.length))) {
+                    throw new IOException(
+                            url.getHost() + " has no check at this address: correct the URL");
+                }
+            }
             if (response.statusCode() / 100 != 2) {
                 throw new IOException(
                         url.getHost() + " answers with HTTP status " + response.statusCode());

@@ -52,6 +52,7 @@ final class NotifierTest {
     private final Map<String, List<String>> delivered = new HashMap<>();
     private final Set<String> hanging = new HashSet<>();
     private final Set<String> refusing = new HashSet<>();
+    private boolean mailboxClosed;
     private final List<Message> messages = new ArrayList<>();
     private final Path directory;
     private Notifier notifier;
@@ -105,7 +106,9 @@ final class NotifierTest {
         delivered
                 .computeIfAbsent(name, _ -> new ArrayList<>())
                 .add(message.title().replace("[Ashlar] ", ""));
-        return CompletableFuture.completedFuture(message);
+        return mailboxClosed
+                ? CompletableFuture.failedFuture(new IOException(Sender.PARTIAL + "[ops]"))
+                : CompletableFuture.completedFuture(message);
     }
 
     private void submit(Command command) {
@@ -303,6 +306,18 @@ final class NotifierTest {
         after(600);
         refusing.clear();
         assertEquals(List.of("notifications arrive again"), after(600));
+        assertEquals(List.of(), failures());
+    }
+
+    @Test
+    void aMessageThatSomeRecipientsHaveIsNotRepeated() {
+        mailboxClosed = true;
+        down(3);
+        assertEquals(List.of("server-down (s3) and 1 more"), after(600));
+        assertTrue(failures().getFirst().contains("not delivered to [ops]"), failures()::toString);
+        mailboxClosed = false;
+        up(3);
+        assertEquals(List.of("resolved: server-down (s3) and 1 more"), after(600));
         assertEquals(List.of(), failures());
     }
 

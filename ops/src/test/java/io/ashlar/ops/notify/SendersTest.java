@@ -55,10 +55,22 @@ final class SendersTest {
 
     private static ReceiverSettings settings(Kind kind, String url, String secret) {
         return new ReceiverSettings(
-                kind, url, List.of("ops@example.com"), "ashlar@example.com", "", secret, "", 60);
+                kind,
+                url,
+                List.of("ops@example.com", "more@example.com"),
+                "ashlar@example.com",
+                "",
+                secret,
+                "",
+                60);
     }
 
     private static Request post(Kind kind, int status) throws IOException, InterruptedException {
+        return post(kind, status, "");
+    }
+
+    private static Request post(Kind kind, int status, String answer)
+            throws IOException, InterruptedException {
         CompletableFuture<Request> received = new CompletableFuture<>();
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -73,7 +85,8 @@ final class SendersTest {
                                                 exchange.getRequestBody().readAllBytes(),
                                                 StandardCharsets.UTF_8)));
                         exchange.getResponseHeaders().add("Location", "/elsewhere");
-                        exchange.sendResponseHeaders(status, -1);
+                        exchange.sendResponseHeaders(status, answer.isEmpty() ? -1 : 0);
+                        exchange.getResponseBody().write(answer.getBytes(StandardCharsets.UTF_8));
                     }
                 });
         server.start();
@@ -121,8 +134,17 @@ final class SendersTest {
                 assertThrows(IOException.class, () -> post(Kind.WEBHOOK, status)).getMessage());
     }
 
+    @Test
+    void aWatchdogThatDoesNotKnowItsUrlFails() throws Exception {
+        assertEquals("", post(Kind.WATCHDOG, 200, "OK").body);
+        assertEquals(
+                "127.0.0.1 has no check at this address: correct the URL",
+                assertThrows(IOException.class, () -> post(Kind.WATCHDOG, 200, "OK (not found)"))
+                        .getMessage());
+    }
+
     /** Plays a mail server without TLS for one connection, and returns the mail that it got. */
-    private static String acceptMail(ServerSocket server) throws IOException {
+    private static String acceptMail(ServerSocket server, String closedMailbox) throws IOException {
         StringBuilder mail = new StringBuilder();
         try (Socket socket = server.accept()) {
             BufferedReader in =
@@ -136,6 +158,9 @@ final class SendersTest {
                     line = in.readLine()) {
                 if (inData && !line.equals(".")) {
                     mail.append(line).append("\r\n");
+                } else if (line.startsWith("RCPT TO:<" + closedMailbox)) {
+                    socket.getOutputStream()
+                            .write("550 no such user\r\n".getBytes(StandardCharsets.US_ASCII));
                 } else {
                     inData = line.equals("DATA");
                     socket.getOutputStream()
@@ -152,10 +177,29 @@ final class SendersTest {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ExecutorService thread = Executors.newSingleThreadExecutor()) {
             server.setSoTimeout(60_000);
-            Future<String> received = thread.submit(() -> acceptMail(server));
+            Future<String> received = thread.submit(() -> acceptMail(server, "none"));
             Sender.of(settings(Kind.MAIL, scheme + "://127.0.0.1:" + server.getLocalPort(), ""))
                     .send(MESSAGE);
             return received.get();
+        }
+    }
+
+    @Test
+    void aClosedMailboxDoesNotKeepTheMailFromTheOthers() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            server.setSoTimeout(60_000);
+            Future<String> received = thread.submit(() -> acceptMail(server, "ops@"));
+            Sender sender =
+                    Sender.of(settings(Kind.MAIL, "smtp://127.0.0.1:" + server.getLocalPort(), ""));
+            String failure =
+                    String.valueOf(
+                            assertThrows(IOException.class, () -> sender.send(MESSAGE))
+                                    .getMessage());
+            assertTrue(received.get().contains("Subject:"));
+            assertTrue(
+                    failure.startsWith(Sender.PARTIAL + "[ops@example.com]: 550 no such user"),
+                    failure);
         }
     }
 
