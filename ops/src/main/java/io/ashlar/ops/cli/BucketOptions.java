@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -8,21 +9,30 @@ import io.ashlar.common.objects.BucketSettings;
 import io.ashlar.ops.backup.StoreDefinition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The options of {@code ashlar store} that say how to reach an S3 bucket. */
 final class BucketOptions {
     private static final String ACCESS_KEY = "AWS_ACCESS_KEY_ID";
     private static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
+    private static final List<String> ENDPOINT =
+            List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL", "ENDPOINT_URL");
+    private static final List<String> REGION =
+            List.of("AWS_REGION", "AWS_DEFAULT_REGION", "REGION");
     private static final int MAX_CA_LENGTH = 32 << 10;
     private static final Pattern ASSIGNMENT =
             Pattern.compile("(?:export +)?(\\w+) *= *([\"']?)(.*?)\\2(?: +[#;].*)?");
@@ -60,7 +70,7 @@ final class BucketOptions {
             names = "--credentials",
             paramLabel = "FILE",
             description =
-                    "A file that sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or - for standard input.")
+                    "A file that sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and may set the endpoint and region, or - for standard input.")
     private Optional<Path> credentials = Optional.empty();
 
     @Option(
@@ -69,46 +79,92 @@ final class BucketOptions {
                     "Stores no credentials. Each process uses its own, such as those of a role.")
     private boolean noCredentials;
 
-    /** Returns the settings of a new bucket. The variables of AWS tools supply the defaults. */
-    BucketSettings create(Map<String, String> environment) {
-        Function<String, Optional<String>> variable =
-                name ->
-                        Optional.ofNullable(environment.get(name))
-                                .map(String::strip)
-                                .filter(text -> !text.isEmpty());
-        Map<String, String> keys =
-                givenKeys().orElseGet(() -> checked("the environment", environment));
-        return settings(
-                variable.apply("AWS_ENDPOINT_URL_S3")
-                        .or(() -> variable.apply("AWS_ENDPOINT_URL"))
-                        .orElse(""),
-                variable.apply("AWS_REGION")
-                        .or(() -> variable.apply("AWS_DEFAULT_REGION"))
-                        .orElse(""),
+    /**
+     * Returns the settings of a new bucket. The variables of AWS tools supply the defaults.
+     *
+     * @param reaches whether the server answers with these settings
+     */
+    BucketSettings create(Map<String, String> environment, Predicate<BucketSettings> reaches) {
+        Optional<Map<String, String>> file = givenFile();
+        Map<String, String> keys = file.orElseGet(() -> checked("the environment", environment));
+        Function<List<String>, Optional<String>> variable =
+                names ->
+                        first(keys, names)
+                                .or(() ->
+                                        first(
+                                                environment,
+                                                names.stream()
+                                                        .filter(name -> name.startsWith("AWS_"))
+                                                        .toList()));
+        Function<String, BucketSettings> trusting =
+                pem ->
+                        settings(
+                                variable.apply(ENDPOINT).orElse(""),
+                                variable.apply(REGION).orElse(""),
+                                pem,
+                                virtualHosted,
+                                keys);
+        return trusting.apply(
                 givenCa()
                         .or(() ->
-                                variable.apply("AWS_CA_BUNDLE").map(file -> readCa(Path.of(file))))
-                        .orElse(""),
-                virtualHosted,
-                keys);
+                                first(environment, List.of("AWS_CA_BUNDLE"))
+                                        .map(bundle ->
+                                                fitBundle(
+                                                        Path.of(bundle),
+                                                        pem -> reaches.test(trusting.apply(pem)))))
+                        .orElse(""));
+    }
+
+    private static Optional<String> first(Map<String, String> values, List<String> names) {
+        return names.stream()
+                .map(name -> values.getOrDefault(name, "").strip())
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+    }
+
+    /**
+     * Returns the authorities to record for a bundle. One that is too large stands for those of the
+     * system, or for those that it adds to them if the server needs that.
+     */
+    private static String fitBundle(Path bundle, Predicate<String> reaches) {
+        List<String> all = certificates(bundle);
+        if (String.join("\n", all).length() <= MAX_CA_LENGTH) {
+            return joined(bundle, all);
+        }
+        List<String> added = new ArrayList<>();
+        try {
+            Set<Certificate> system = Set.copyOf(SystemAuthorities.read(Optional.empty()));
+            for (String pem : all) {
+                if (!system.containsAll(SystemAuthorities.parse(pem))) {
+                    added.add(pem);
+                }
+            }
+        } catch (IOException | GeneralSecurityException e) {
+            throw new StorageException(
+                    ErrorCode.IO,
+                    "cannot read the system's certificate authorities: " + Reason.of(e),
+                    e);
+        }
+        return added.isEmpty() || reaches.test("") ? "" : joined(bundle, added);
     }
 
     /** Returns a store with the settings that the options change. */
     StoreDefinition applyTo(StoreDefinition store) {
         BucketSettings old = store.isDirectory() ? BucketSettings.NONE : store.bucket();
+        Map<String, String> file =
+                givenFile()
+                        .orElse(Map.of(ACCESS_KEY, old.accessKey(), SECRET_KEY, old.secretKey()));
+        String url = first(file, ENDPOINT).orElse(old.endpoint());
         BucketSettings changed =
                 settings(
-                        old.endpoint(),
-                        old.region(),
+                        url,
+                        first(file, REGION).orElse(old.region()),
                         givenCa().orElse(old.ca()),
-                        virtualHosted || (old.virtualHosted() && endpoint.isEmpty()),
-                        givenKeys()
-                                .orElse(
-                                        Map.of(
-                                                ACCESS_KEY,
-                                                old.accessKey(),
-                                                SECRET_KEY,
-                                                old.secretKey())));
+                        virtualHosted
+                                || (old.virtualHosted()
+                                        && endpoint.isEmpty()
+                                        && url.equals(old.endpoint())),
+                        file);
         if (store.isDirectory() && !changed.equals(old)) {
             throw invalid("a directory has no S3 settings: is the location s3://BUCKET/PREFIX?");
         }
@@ -138,16 +194,19 @@ final class BucketOptions {
         if (systemCa && ca.isPresent()) {
             throw invalid("--ca cannot be combined with --system-ca");
         }
-        return systemCa ? Optional.of("") : ca.map(BucketOptions::readCa);
+        return systemCa ? Optional.of("") : ca.map(file -> joined(file, certificates(file)));
     }
 
-    private static String readCa(Path file) {
-        String pem =
-                CERTIFICATE
-                        .matcher(String.join("\n", TextFile.read(file).lines()))
-                        .results()
-                        .map(MatchResult::group)
-                        .collect(Collectors.joining("\n"));
+    private static List<String> certificates(Path file) {
+        return CERTIFICATE
+                .matcher(String.join("\n", TextFile.read(file).lines()))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    private static String joined(Path file, List<String> certificates) {
+        String pem = String.join("\n", certificates);
         if (pem.isEmpty() || pem.length() > MAX_CA_LENGTH) {
             throw invalid(
                     file
@@ -156,7 +215,7 @@ final class BucketOptions {
         return pem;
     }
 
-    private Optional<Map<String, String>> givenKeys() {
+    private Optional<Map<String, String>> givenFile() {
         if (noCredentials && credentials.isPresent()) {
             throw invalid("--credentials cannot be combined with --no-credentials");
         }

@@ -136,7 +136,10 @@ final class StoreCommands {
                         earlier.map(StoreDefinition::bucket).orElse(BucketSettings.NONE));
         return earlier.isPresent() || store.isDirectory()
                 ? bucket.applyTo(store)
-                : store.with(bucket.create(System.getenv()));
+                : store.with(
+                        bucket.create(
+                                System.getenv(),
+                                settings -> StoreRegistration.answers(store.with(settings))));
     }
 
     @Command(

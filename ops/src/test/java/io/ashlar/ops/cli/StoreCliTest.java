@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.Period;
+import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -27,7 +28,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -271,16 +274,60 @@ class StoreCliTest extends CommandRunner {
                 Map.of("AWS_REGION", "eu", "AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b");
         assertEquals(
                 new BucketSettings("", "eu", "", false, "a", "b"),
-                new BucketOptions().create(variables));
+                new BucketOptions().create(variables, _ -> true));
         Path file =
                 keyFile(
                         "\uFEFF[default]\r\naws_access_key_id = id # note\r\nexport AWS_SECRET_ACCESS_KEY='s#/+='\r\n");
         BucketOptions options =
                 CommandLine.populateCommand(new BucketOptions(), "--credentials", file.toString());
         assertEquals(
-                new BucketSettings("", "eu", "", false, "id", "s#/+="), options.create(variables));
+                new BucketSettings("", "eu", "", false, "id", "s#/+="),
+                options.create(variables, _ -> true));
         Files.writeString(file, "AWS_SESSION_TOKEN=t", StandardOpenOption.APPEND);
-        assertThrows(StorageException.class, () -> options.create(variables));
-        assertThrows(StorageException.class, () -> new BucketOptions().create(Map.of()));
+        assertThrows(StorageException.class, () -> options.create(variables, _ -> true));
+        assertThrows(StorageException.class, () -> new BucketOptions().create(Map.of(), _ -> true));
+    }
+
+    @Test
+    void aCredentialsFileOverridesTheEndpointAndRegionOfTheEnvironment() throws IOException {
+        String file =
+                keyFile(
+                                "aws_access_key_id=a\naws_secret_access_key=b\nregion=eu\nAWS_ENDPOINT_URL=http://127.0.0.1:1\n")
+                        .toString();
+        BucketOptions options =
+                CommandLine.populateCommand(new BucketOptions(), "--credentials", file);
+        BucketSettings expected =
+                new BucketSettings("http://127.0.0.1:1", "eu", "", false, "a", "b");
+        assertEquals(expected, options.create(Map.of("AWS_REGION", "us"), _ -> true));
+        assertEquals(
+                expected,
+                options.applyTo(new StoreDefinition("main", "s3://b/p", "", BucketSettings.NONE))
+                        .bucket());
+        CommandLine.populateCommand(options, "--credentials", file, "--region", "given");
+        assertEquals("given", options.create(Map.of(), _ -> true).region());
+    }
+
+    @Test
+    void aLargeBundleIsReducedToWhatTheServerNeeds() throws Exception {
+        StringBuilder system = new StringBuilder();
+        for (Certificate authority : SystemAuthorities.read(Optional.empty())) {
+            system.append(pem(authority.getEncoded())).append('\n');
+        }
+        Path bundle = Files.writeString(directory.resolve("bundle.pem"), system);
+        Map<String, String> variables = Map.of("AWS_CA_BUNDLE", bundle.toString());
+        BucketOptions options =
+                CommandLine.populateCommand(new BucketOptions(), "--no-credentials");
+        assertEquals("", options.create(variables, _ -> false).ca());
+
+        byte[] other = SystemAuthorities.read(Optional.empty()).getFirst().getEncoded().clone();
+        other[other.length - 1]++; // another signature makes it another certificate
+        Files.writeString(bundle, pem(other), StandardOpenOption.APPEND);
+        assertEquals("", options.create(variables, _ -> true).ca());
+        assertEquals(pem(other), options.create(variables, _ -> false).ca());
+    }
+
+    private static String pem(byte[] certificate) {
+        return "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----"
+                .formatted(Base64.getEncoder().encodeToString(certificate));
     }
 }

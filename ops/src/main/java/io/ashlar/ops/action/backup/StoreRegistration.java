@@ -45,6 +45,16 @@ public final class StoreRegistration {
                 .filter(store -> store.name().equals(name) && store.location().equals(location));
     }
 
+    /** Whether a store can be read with its settings. */
+    public static boolean answers(StoreDefinition store) {
+        try (Backups backups = Backups.open(store, /* uncached= */ true)) {
+            var _ = backups.marker().exists();
+            return true;
+        } catch (StorageException _) {
+            return false;
+        }
+    }
+
     /** Warns if the location of a store from a recovery kit shows no sign of that store. */
     public void warnIfEmpty(StoreDefinition store) {
         try (Backups backups = Backups.open(store, /* uncached= */ true)) {
