@@ -807,6 +807,14 @@ public sealed interface Command {
      */
     record CreateLimitedToken(CreateToken token, StorageQuota storage) implements Command {}
 
+    /**
+     * Makes an API token valid for its lifetime from now on, if that is due. Answered with {@code
+     * Tokens}.
+     *
+     * @param force also renews a token that has expired, or that its use does not renew yet
+     */
+    record RenewToken(String name, boolean force) implements Command {}
+
     /** Removes an API token, with its receipts and operations. */
     record RevokeToken(String name) implements Command {}
 

@@ -307,6 +307,7 @@ public final class Chronicle {
             case Event.MachinesChanged e -> machinesChanged(e.text(), atMillis);
             case Event.JoinTokensChanged e -> machinesChanged(e.text(), atMillis);
             case Event.HostKeyChanged e -> () -> List.of(HostKeyClusterEvents.changed(e, atMillis));
+            case Event.TokenRenewed _ -> NOTHING;
             case Event.TokenRevoked e -> TokenClusterEvents.revoked(tables, e, atMillis);
             case Event.Delegated e ->
                     TokenClusterEvents.delegated(tables, e, watch(e.change()), atMillis);

@@ -886,6 +886,15 @@ public sealed interface Event {
         }
     }
 
+    /** An API token was renewed at this time, in ms since 1970. Precondition: it exists. */
+    record TokenRenewed(long token, long atMillis) implements Event {
+
+        @Override
+        public int level() {
+            return Feature.TOKEN_RENEWAL.peerLevel();
+        }
+    }
+
     /** An API token was revoked. Precondition: it exists. */
     record TokenRevoked(long token) implements Event {}
 

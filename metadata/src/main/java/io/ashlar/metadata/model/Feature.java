@@ -112,6 +112,8 @@ public enum Feature {
     HOST_KEYS(15, 10),
     /** Receivers of notifications. */
     NOTIFICATIONS(15, 0),
+    /** API tokens that their use renews. */
+    TOKEN_RENEWAL(17, 0),
     /** Removal of old request ids. */
     REQUEST_EXPIRY(15, 0),
     /** Volumes that read from a backup or an NBD export while they copy it. */

@@ -1,9 +1,10 @@
 package io.ashlar.metadata.model;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A row of the tokens table: a credential of the management API. It never changes.
+ * A row of the tokens table: a credential of the management API. Only its renewal changes it.
  *
  * @param id the key, which is never reused
  * @param name a unique name, which cluster events show
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param prefix the prefix of the names of the volumes that it may use; empty for all volumes
  * @param quota the limits on all volumes under the prefix, whoever created them
  * @param storage the limits on what those volumes store, if there are any
+ * @param periodMillis how long it is valid after its last renewal; 0 if it was never renewed
  */
 public record TokenRow(
         long id,
@@ -21,7 +23,8 @@ public record TokenRow(
         Quota quota,
         long createdAtMillis,
         long expiresAtMillis,
-        Optional<StorageQuota> storage) {
+        Optional<StorageQuota> storage,
+        long periodMillis) {
 
     /** Creates a token without limits on what is stored. */
     public TokenRow(
@@ -42,15 +45,57 @@ public record TokenRow(
                 quota,
                 createdAtMillis,
                 expiresAtMillis,
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     /** The maximum number of tokens, including expired ones. */
     public static final int MAX_TOKENS = 1000;
 
+    public static final Duration DEFAULT_LIFETIME = Duration.ofDays(90);
+
+    private static final Duration RENEWAL_INTERVAL = Duration.ofDays(1);
+
     /** Whether the token has expired at this time, in ms since 1970. */
     public boolean expired(long nowMillis) {
         return nowMillis >= expiresAtMillis;
+    }
+
+    /** Returns how long the token is valid after its creation, or after a renewal. */
+    public long lifetimeMillis() {
+        return periodMillis > 0 ? periodMillis : expiresAtMillis - createdAtMillis;
+    }
+
+    /**
+     * Whether its use renews the token. That includes a replication token with the default
+     * lifetime, which may be from a release without renewals.
+     */
+    public boolean renews() {
+        return periodMillis > 0
+                || (role == Role.REPLICATION && lifetimeMillis() == DEFAULT_LIFETIME.toMillis());
+    }
+
+    /** Whether a use at this time renews the token. */
+    public boolean renewalDue(long nowMillis) {
+        long age = nowMillis - (expiresAtMillis - lifetimeMillis());
+        return renews()
+                && !expired(nowMillis)
+                && age >= Math.min(RENEWAL_INTERVAL.toMillis(), lifetimeMillis() / 10);
+    }
+
+    /** Returns a copy that is valid for its lifetime from this time on, and that its use renews. */
+    public TokenRow renewedAt(long nowMillis) {
+        return new TokenRow(
+                id,
+                name,
+                hash,
+                role,
+                prefix,
+                quota,
+                createdAtMillis,
+                nowMillis + lifetimeMillis(),
+                storage,
+                lifetimeMillis());
     }
 
     /** Whether a volume with this name is inside the token's prefix. */
@@ -66,7 +111,16 @@ public record TokenRow(
     /** Returns a copy with this id. */
     public TokenRow withId(long next) {
         return new TokenRow(
-                next, name, hash, role, prefix, quota, createdAtMillis, expiresAtMillis, storage);
+                next,
+                name,
+                hash,
+                role,
+                prefix,
+                quota,
+                createdAtMillis,
+                expiresAtMillis,
+                storage,
+                periodMillis);
     }
 
     /** Returns the limits on what is stored. */
@@ -85,6 +139,7 @@ public record TokenRow(
                 quota,
                 createdAtMillis,
                 expiresAtMillis,
-                Optional.of(limits).filter(_ -> !limits.equals(StorageQuota.NONE)));
+                Optional.of(limits).filter(_ -> !limits.equals(StorageQuota.NONE)),
+                periodMillis);
     }
 }

@@ -383,6 +383,7 @@ final class PairCommands {
                 new Command.CreateLimitedToken(
                         ApiCluster.newToken("limited", Role.VOLUMES, "", Quota.NONE),
                         new StorageQuota(0, 100, 0)),
+                new Command.RenewToken("admin", true),
                 new Command.RevokeToken("admin"),
                 new Command.RestoreMachines(MachineSamples.LIST),
                 MachineSamples.createToken("e".repeat(64)),

@@ -727,7 +727,8 @@ public final class Samples {
                 new Event.CreatedFromSource(new Event.SourceAbandoned(VOLUME), SOURCE),
                 new Event.SourceChanged(VOLUME, 2, Optional.of(SOURCE)),
                 new Event.SourceChanged(VOLUME, 3, Optional.empty()),
-                new Event.SourceAbandoned(VOLUME));
+                new Event.SourceAbandoned(VOLUME),
+                new Event.TokenRenewed(320, 5));
     }
 
     static List<Command> commands() {
@@ -968,7 +969,8 @@ public final class Samples {
                 new Command.ReportSource(VOLUME, SOURCE_CLAIM, SOURCE.progress()),
                 new Command.ChangeSource(VOLUME, SOURCE.source()),
                 new Command.AbandonSource(VOLUME),
-                new Command.RemoveSource(VOLUME));
+                new Command.RemoveSource(VOLUME),
+                new Command.RenewToken("ci", true));
     }
 
     private static final ServerReport REPORT =

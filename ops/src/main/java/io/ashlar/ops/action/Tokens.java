@@ -18,7 +18,9 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 
-/** Creates, lists and revokes API tokens. The metadata group sees only the hash of a secret. */
+/**
+ * Creates, lists, renews and revokes API tokens. The metadata group sees only the hash of a secret.
+ */
 public final class Tokens {
     private static final String SECRET_PREFIX = "ashlar_";
     private static final int SECRET_BYTES = 32;
@@ -104,6 +106,14 @@ public final class Tokens {
     /** Lists all tokens, including expired ones. */
     public Answer.Tokens list() {
         return Answers.expect(metadata.ask(new Query.ListTokens()), Answer.Tokens.class);
+    }
+
+    /** See {@link Command.RenewToken}. */
+    public TokenRow renew(String name, boolean force) {
+        return Answers.expect(
+                        metadata.submit(new Command.RenewToken(name, force)), Answer.Tokens.class)
+                .tokens()
+                .getFirst();
     }
 
     /** Revokes a token. No change is made with it after this returns. */

@@ -70,6 +70,7 @@ public final class ApiServer implements AutoCloseable {
                         () ->
                                 Answers.expect(
                                         client.ask(new Query.ListTokens()), Answer.Tokens.class),
+                        name -> new Tokens(client).renew(name, false),
                         System::nanoTime,
                         Thread::startVirtualThread);
         Admission admission = new Admission(MAX_IN_FLIGHT, MAX_IN_FLIGHT_PER_TOKEN);

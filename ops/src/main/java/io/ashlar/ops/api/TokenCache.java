@@ -9,17 +9,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates tokens against a recent copy of the cluster's token list. A copy is never used for
  * longer than {@link #MAX_AGE}, which bounds how long a revoked token works. While the metadata
- * group does not answer, no token works. Thread-safe.
+ * group does not answer, no token works. It also renews the tokens that are in use. Thread-safe.
  */
 final class TokenCache {
 
@@ -31,6 +35,11 @@ final class TokenCache {
     /** Bounds the queries that callers with wrong tokens can cause. */
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
+    /** Bounds the attempts to renew a token, which fail during an upgrade. */
+    private static final Duration RENEWAL_RETRY = Duration.ofMinutes(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(TokenCache.class);
+
     /**
      * The tokens by their hashes.
      *
@@ -40,14 +49,24 @@ final class TokenCache {
     private record Copy(Map<String, TokenRow> tokens, long askedAtNanos, long nowMillis) {}
 
     private final Supplier<Answer.Tokens> query;
+    private final Consumer<String> renew;
+
+    /** When the renewals of the last minute began, by the tokens' ids. */
+    private final Map<Long, Long> renewals = new ConcurrentHashMap<>();
+
     private final LongSupplier clock;
     private final Executor background;
     private volatile Optional<Copy> latest = Optional.empty();
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(true);
 
-    /** {@code clock} is monotonic, in nanoseconds. */
-    TokenCache(Supplier<Answer.Tokens> query, LongSupplier clock, Executor background) {
+    /** {@code clock} is monotonic, in nanoseconds. {@code renew} takes a token's name. */
+    TokenCache(
+            Supplier<Answer.Tokens> query,
+            Consumer<String> renew,
+            LongSupplier clock,
+            Executor background) {
         this.query = query;
+        this.renew = renew;
         this.clock = clock;
         this.background = background;
     }
@@ -68,8 +87,25 @@ final class TokenCache {
         long nowMillis =
                 copy.nowMillis
                         + TimeUnit.NANOSECONDS.toMillis(clock.getAsLong() - copy.askedAtNanos);
-        return Optional.ofNullable(copy.tokens.get(hash))
-                .filter(token -> nowMillis < token.expiresAtMillis());
+        Optional<TokenRow> found =
+                Optional.ofNullable(copy.tokens.get(hash))
+                        .filter(token -> !token.expired(nowMillis));
+        found.filter(token -> token.renewalDue(nowMillis))
+                .ifPresent(token -> startRenewal(token, now));
+        return found;
+    }
+
+    private void startRenewal(TokenRow token, long nowNanos) {
+        renewals.values().removeIf(began -> nowNanos - began >= RENEWAL_RETRY.toNanos());
+        if (renewals.putIfAbsent(token.id(), nowNanos) == null) {
+            background.execute(() -> {
+                try {
+                    renew.accept(token.name());
+                } catch (StorageException e) {
+                    LOG.warn("cannot renew token {}: {}", token.name(), e.getMessage());
+                }
+            });
+        }
     }
 
     private Copy copySince(long nanos) {

@@ -5,9 +5,11 @@ import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.PinnedAuthority;
 import io.ashlar.common.config.ShellWord;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StorageQuota;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.ops.action.Tokens;
 import io.ashlar.ops.cli.session.OutputFormat;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "token",
         addMethodSubcommands = false,
-        description = "Creates, lists and revokes tokens for the management API.")
+        description = "Creates, lists, renews and revokes tokens for the management API.")
 final class TokenCommands {
 
     private static final int MAX_URLS = 3;
@@ -107,11 +109,10 @@ final class TokenCommands {
                     Optional<ByteSize> snapshotBytes,
             @Option(
                             names = "--expires",
-                            defaultValue = "90d",
                             paramLabel = "PERIOD",
                             description =
-                                    "The time until the token expires, at most 3650d (default: ${DEFAULT-VALUE}).")
-                    Period lifetime,
+                                    "The time until the token expires, at most 3650d (default: 90d after its last use; for the role admin, 90d after its creation).")
+                    Optional<Period> lifetime,
             @Option(names = "--json", description = "The same as '-o json'.") boolean json) {
         format(json);
         Quota quota = new Quota(bytes.bytes(), volumes);
@@ -124,7 +125,8 @@ final class TokenCommands {
                         role,
                         remote.map(RemoteRow::tokenPrefix).orElse("") + prefix,
                         quota,
-                        Duration.ofSeconds(lifetime.seconds()));
+                        lifetime.map(given -> Duration.ofSeconds(given.seconds()))
+                                .orElse(TokenRow.DEFAULT_LIFETIME));
         Optional<String> usage = session.tlsDirectory().flatMap(tls -> usage(tls, role));
         Tokens.Created created =
                 session.withClient(metadata ->
@@ -132,10 +134,24 @@ final class TokenCommands {
                                 ? new Tokens(metadata).create(request, storage)
                                 : new Tokens(metadata)
                                         .createWithDefault(request, storage, warnings));
+        if (lifetime.isEmpty() && role != Role.ADMIN && !created.token().renews()) {
+            startRenewal(name);
+        }
         warnings.succeeded();
         session.print(TokensReport.Created.of(created.token(), created.secret()));
         usage.filter(_ -> session.format() == OutputFormat.TEXT)
                 .ifPresent(command -> err.println("Use it with: " + command));
+    }
+
+    /** A failure is only a warning, because the token exists and its secret must be printed. */
+    private void startRenewal(String name) {
+        try {
+            var _ = session.withClient(metadata -> new Tokens(metadata).renew(name, true));
+        } catch (StorageException e) {
+            warnings.accept(
+                    "the token does not renew itself yet (%s): run 'ashlar token renew %s' later"
+                            .formatted(e.getMessage(), name));
+        }
     }
 
     /**
@@ -162,6 +178,15 @@ final class TokenCommands {
     void list(@Option(names = "--json", description = "The same as '-o json'.") boolean json) {
         format(json);
         session.print(TokensReport.of(session.withClient(metadata -> new Tokens(metadata).list())));
+    }
+
+    @Command(
+            name = "renew",
+            description =
+                    "Makes a token valid for its lifetime again, even an expired one. From now on, its use renews it.")
+    void renew(@Parameters(paramLabel = "NAME") String name) {
+        var _ = session.withClient(metadata -> new Tokens(metadata).renew(name, true));
+        session.print(new DoneReport("renewed", name));
     }
 
     @Command(

@@ -23,6 +23,7 @@ public record TokensReport(List<Token> tokens) implements Report {
      * @param quota its limits, where 0 means none
      * @param used what the volumes under its prefix use; empty if it has neither prefix nor quota
      * @param storageQuota its limits on what those volumes store, where 0 means none
+     * @param renews whether its use postpones its expiry
      */
     public record Token(
             long id,
@@ -34,7 +35,8 @@ public record TokensReport(List<Token> tokens) implements Report {
             String createdAt,
             String expiresAt,
             boolean expired,
-            StorageQuota storageQuota) {}
+            StorageQuota storageQuota,
+            boolean renews) {}
 
     /**
      * A new token with its secret. The text is the secret alone, so that a script can capture it.
@@ -74,7 +76,8 @@ public record TokensReport(List<Token> tokens) implements Report {
                             time(row.createdAtMillis()),
                             time(row.expiresAtMillis()),
                             row.expired(answer.nowMillis()),
-                            row.limits()));
+                            row.limits(),
+                            row.renews()));
         }
         return new TokensReport(List.copyOf(tokens));
     }
@@ -112,7 +115,9 @@ public record TokensReport(List<Token> tokens) implements Report {
                                                     ? "/" + new ByteSize(limit.bytes())
                                                     : ""))
                             .orElse(""),
-                    token.expired ? "expired" : token.expiresAt,
+                    token.expired
+                            ? "expired"
+                            : token.expiresAt + (token.renews ? " if unused" : ""),
                     text(token.storageQuota));
         }
         return table.toString();

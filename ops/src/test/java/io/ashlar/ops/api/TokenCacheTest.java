@@ -24,7 +24,9 @@ class TokenCacheTest {
     private long nanos;
     private int queries;
     private boolean down;
-    private final TokenCache cache = new TokenCache(this::list, () -> nanos, Runnable::run);
+    private final List<String> renewed = new ArrayList<>();
+    private final TokenCache cache =
+            new TokenCache(this::list, renewed::add, () -> nanos, Runnable::run);
 
     private Answer.Tokens list() {
         queries++;
@@ -73,6 +75,21 @@ class TokenCacheTest {
         tokens.add(TOKEN);
 
         assertEquals(Optional.of(TOKEN), findAfter(100));
+    }
+
+    @Test
+    void asksForARenewalThatIsDueOnceAMinute() {
+        tokens.set(
+                0,
+                new TokenRow(1, "ci", "hash", Role.VIEWER, "", Quota.NONE, 0, 600_000)
+                        .renewedAt(0));
+        findAfter(59_000);
+        assertEquals(List.of(), renewed);
+        findAfter(1000);
+        findAfter(59_000);
+        assertEquals(List.of("ci"), renewed);
+        findAfter(1000);
+        assertEquals(List.of("ci", "ci"), renewed);
     }
 
     @Test

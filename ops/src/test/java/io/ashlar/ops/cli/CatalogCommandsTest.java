@@ -92,7 +92,8 @@ class CatalogCommandsTest {
             settings: Configure SwitchBalancer ConfigureDeletion
             dev: CreateVolume
             train: CreateVolume
-            token create: CreateToken CreateLimitedToken
+            token create: CreateToken CreateLimitedToken RenewToken
+            token renew: RenewToken
             token revoke: RevokeToken
             volume export: PlanSnapshots HoldSnapshot ReleaseHold DeleteSnapshot
             remote add: SetRemote

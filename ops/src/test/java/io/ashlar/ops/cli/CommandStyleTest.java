@@ -45,7 +45,7 @@ class CommandStyleTest extends OnFakeSite {
                     "machine (adopt|revoke-token|set|tokens?)",
                     "device (adopt|describe|grow|inspect|replace|set-class)",
                     "metadata (add|check|export|import|override|readdress|rebuild|transfer)",
-                    "remote (add|set)|token (create|revoke)|config (check|example|init)",
+                    "remote (add|set)|token (create|renew|revoke)|config (check|example|init)",
                     "init|detach|status|explain|doctor|resume|df|balance|settings|completion|names",
                     // These run for as long as the user wants.
                     "backup serve|agent|attach|api|csi(-failover|-share)?|runner|console|dev|train|bench|events|top");

@@ -60,6 +60,35 @@ class TokenAndNameCliTest extends CommandRunner {
         fails("cannot have a prefix", "token create root --role admin --prefix d");
     }
 
+    /** Asks for the renewals, as the API does for tokens in use, and returns the valid tokens. */
+    private List<String> validAfterUse(int days) {
+        now += Duration.ofDays(days).toMillis();
+        return catalog.tables().tokens().rows().stream()
+                .map(token -> new Tokens(catalog).renew(token.name(), false))
+                .filter(token -> !token.expired(now))
+                .map(TokenRow::name)
+                .toList();
+    }
+
+    @Test
+    void useRenewsATokenUnlessItsExpiryIsFixedOrHasPassed() {
+        succeeds("token create pve --role volumes");
+        succeeds("token create site --role replication --remote b");
+        succeeds("token create root --role admin");
+        succeeds("token create guest --role volumes --expires 90d");
+        succeeds("token create trial --role replication --remote c --expires 100d");
+        assertEquals(List.of("pve", "site", "root", "guest", "trial"), validAfterUse(89));
+        assertEquals(List.of("pve", "site"), validAfterUse(89));
+
+        succeeds("token renew guest");
+        assertEquals(List.of("pve", "site", "guest"), validAfterUse(89));
+        succeeds("token revoke site");
+        fails("no token 'site'", "token renew site");
+        assertEquals(List.of("pve", "guest"), validAfterUse(89));
+        assertContains(succeeds("token list"), "if unused");
+        assertEquals(List.of(), validAfterUse(90));
+    }
+
     @Test
     void eventsNameTheToken() throws IOException {
         long token = json("token create ci --role volumes --json").path("id").asLong();

@@ -120,6 +120,7 @@ public final class EventApplier {
             case Event.VolumeRenamed e -> NamingChanges.renamed(tables, e);
             case Event.VolumeLabelled e -> NamingChanges.labelled(tables, e);
             case Event.TokenCreated e -> TokenChanges.created(tables, e);
+            case Event.TokenRenewed e -> TokenChanges.renewed(tables, e);
             case Event.TokenRevoked e -> TokenChanges.revoked(tables, e);
             case Event.Delegated e ->
                     TokenChanges.delegated(tables, e, () -> apply(tables, e.change()));

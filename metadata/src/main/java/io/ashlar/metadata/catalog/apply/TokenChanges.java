@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Applies the events that create or revoke an API token, and the changes made with a token. */
+/**
+ * Applies the events that create, renew or revoke an API token, and the changes made with a token.
+ */
 final class TokenChanges {
 
     private TokenChanges() {}
@@ -40,6 +42,16 @@ final class TokenChanges {
             QuotaRule.meter(tables, token.prefix());
         }
         return new Applied(TokenRule.answer(tables, List.of(token), token.createdAtMillis()));
+    }
+
+    static ApplyResult renewed(Tables tables, Event.TokenRenewed e) {
+        Optional<TokenRow> token =
+                tables.tokens().get(e.token()).map(row -> row.renewedAt(e.atMillis()));
+        if (token.isEmpty()) {
+            return new Stale("token " + e.token() + " is gone");
+        }
+        tables.tokens().put(e.token(), token.get());
+        return new Applied(TokenRule.answer(tables, List.of(token.get()), e.atMillis()));
     }
 
     static ApplyResult revoked(Tables tables, Event.TokenRevoked e) {

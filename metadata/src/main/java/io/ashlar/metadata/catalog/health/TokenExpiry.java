@@ -43,14 +43,10 @@ final class TokenExpiry {
                 .toList();
     }
 
-    private static long lifetimeMillis(TokenRow token) {
-        return token.expiresAtMillis() - token.createdAtMillis();
-    }
-
     private static boolean isDue(TokenRow token, long nowMillis) {
         long left = token.expiresAtMillis() - nowMillis;
-        return lifetimeMillis(token) > SHORT_LIVED_MILLIS
-                && left < Math.min(NOTICE_MILLIS, lifetimeMillis(token) / 4)
+        return token.lifetimeMillis() > SHORT_LIVED_MILLIS
+                && left < Math.min(NOTICE_MILLIS, token.lifetimeMillis() / 4)
                 && left > -EXPIRED_MILLIS;
     }
 
@@ -74,11 +70,12 @@ final class TokenExpiry {
     private static Problem problem(TokenRow token, String successor, long nowMillis) {
         return ProblemKind.TOKEN_EXPIRING.of(
                 token.name(),
-                "API token '%s' %s at %s: if it is still needed, give its users a new one from 'ashlar token create %s%s'; then run 'ashlar token revoke %s'"
+                "API token '%s' %s at %s: to keep it valid while it is in use, run 'ashlar token renew %s'; to replace it, give its users a new one from 'ashlar token create %s%s', and run 'ashlar token revoke %s'"
                         .formatted(
                                 token.name(),
                                 token.expired(nowMillis) ? "expired" : "expires",
                                 Problems.utc(token.expiresAtMillis()),
+                                token.name(),
                                 successor,
                                 options(token),
                                 token.name()));
@@ -99,8 +96,7 @@ final class TokenExpiry {
                 + (token.quota().bytes() > 0 || token.limits().snapshotBytes() > 0
                         ? " --quota-snapshot-bytes " + token.limits().snapshotBytes()
                         : "")
-                + " --expires "
-                + new Period(lifetimeMillis(token) / 1000);
+                + (token.renews() ? "" : " --expires " + new Period(token.lifetimeMillis() / 1000));
     }
 
     private static String limit(String option, long value) {

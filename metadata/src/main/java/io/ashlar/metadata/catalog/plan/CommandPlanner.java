@@ -192,6 +192,7 @@ public final class CommandPlanner {
             case Command.CreateToken c -> TokenPlans.create(tables, leader, c, StorageQuota.NONE);
             case Command.CreateLimitedToken c ->
                     TokenPlans.create(tables, leader, c.token(), c.storage());
+            case Command.RenewToken c -> TokenPlans.renew(tables, leader, c);
             case Command.RevokeToken c -> TokenPlans.revoke(tables, c);
             case Command.IfMatch c ->
                     ConditionPlans.plan(tables, c, checked(tables, leader, c.command()));

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Validates the commands that create or revoke an API token, and turns them into log events. */
+/**
+ * Validates the commands that create, renew or revoke an API token, and turns them into log events.
+ */
 final class TokenPlans {
 
     private static final Duration MAX_LIFETIME = Duration.ofDays(3650);
@@ -101,11 +103,22 @@ final class TokenPlans {
         }
     }
 
+    static Decision renew(TablesView tables, LeaderView leader, Command.RenewToken c) {
+        TokenRow token = named(tables, c.name());
+        long now = leader.clockMillis();
+        return c.force() || token.renewalDue(now)
+                ? new Proposed(new Event.TokenRenewed(token.id(), now))
+                : new Answered(TokenRule.answer(tables, List.of(token), now));
+    }
+
     static Decision revoke(TablesView tables, Command.RevokeToken c) {
+        return new Proposed(new Event.TokenRevoked(named(tables, c.name()).id()));
+    }
+
+    private static TokenRow named(TablesView tables, String name) {
         return tables.tokens().rows().stream()
-                .filter(row -> row.name().equals(c.name()))
+                .filter(row -> row.name().equals(name))
                 .findFirst()
-                .map(row -> new Proposed(new Event.TokenRevoked(row.id())))
-                .orElseThrow(() -> Refusal.notFound("no token '" + c.name() + "'"));
+                .orElseThrow(() -> Refusal.notFound("no token '" + name + "'"));
     }
 }

@@ -186,6 +186,7 @@ public final class Conflicts {
                     Event.SnapshotLabelled _,
                     Event.SnapshotTaken _,
                     Event.TokenCreated _,
+                    Event.TokenRenewed _,
                     Event.TokenRevoked _,
                     Event.VolumeConfigured _,
                     Event.VolumeCreated _,

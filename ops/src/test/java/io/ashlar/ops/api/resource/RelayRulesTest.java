@@ -33,7 +33,7 @@ class RelayRulesTest {
             SetDeviceClass SetDeviceSlow SetHostVolumes SetRemote SetStore SnapshotTaken
             StartDrill StartJob StartOperation StartRewrite SwitchBalancer UpdateOperation
             UpdateRewrite
-            ConfirmHostKey CreateHostKey RemoveHostKey RotateHostKey
+            RenewToken ConfirmHostKey CreateHostKey RemoveHostKey RotateHostKey
             AddReceiver RecordDelivery RemoveReceiver TestReceiver
             AbandonSource ChangeSource ClaimSource CreateFromSource RemoveSource ReportSource
             """;
