@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,7 +120,7 @@ public final class Attachment implements AutoCloseable {
     private final HostPort first;
     private final boolean takenOver;
     private final DriverSockets sockets = new DriverSockets();
-    private NbdConnector connector;
+    private final NbdConnector connector;
     private NbdHandshake.Export attached;
 
     private Attachment(
@@ -136,7 +135,7 @@ public final class Attachment implements AutoCloseable {
         // The driver takes these connections only for a new device, which has lost nothing.
         ServerLink link =
                 ServerLink.first(connector, known, wish.volume(), NbdHandshake::declareNewClient);
-        this.connector = link.connector();
+        this.connector = connector;
         this.first = link.server();
         this.attached = link.export();
         List<NativeSocket> links = new ArrayList<>(List.of(sockets.of(link)));
@@ -162,11 +161,6 @@ public final class Attachment implements AutoCloseable {
      * @throws StorageException {@code IN_USE} if the device has another backend, {@code
      *     UNAVAILABLE} if no server serves the volume or the driver is not loaded
      */
-    public static Attachment make(Wish wish, Supplier<List<HostPort>> servers) {
-        return make(NbdConnector.PLAIN, wish, servers);
-    }
-
-    /** Like {@link #make(Wish, Supplier)}, with the connector's certificate. */
     public static Attachment make(
             NbdConnector connector, Wish wish, Supplier<List<HostPort>> servers) {
         NbdDriver driver = NbdDriver.open();
@@ -176,15 +170,6 @@ public final class Attachment implements AutoCloseable {
             driver.close();
             throw e;
         }
-    }
-
-    /**
-     * Returns once one of the servers has completed a handshake for the export.
-     *
-     * @throws StorageException {@code UNAVAILABLE}, with each server's error, if none does
-     */
-    public static void awaitServed(List<HostPort> servers, String export) {
-        NbdConnector.PLAIN.probe(servers, export);
     }
 
     /** Hands the connections to the driver. Returns whether the device was already attached. */
@@ -276,7 +261,6 @@ public final class Attachment implements AutoCloseable {
         try {
             sockets.prepareReconnect();
             ServerLink link = ServerLink.open(connector, server, wish.volume(), _ -> {});
-            connector = link.connector();
             try (NativeSocket socket = sockets.of(link)) {
                 attached = attached.afterReconnect(link.export(), server, wish.volume());
                 return offer(server, socket);
@@ -342,14 +326,9 @@ public final class Attachment implements AutoCloseable {
      * @param evenInUse whether to skip the flush and detach even a mounted device, which loses its
      *     unsynced writes
      * @throws StorageException {@code NOT_FOUND} if nothing is attached, {@code IN_USE} if it is
-     *     mounted
+     *     mounted, {@code IO} if it was detached after its flush had failed
      */
     public static void end(NbdDevice device, boolean evenInUse) {
-        end(device, evenInUse, LOG::warn);
-    }
-
-    /** Like {@link #end(NbdDevice, boolean)}, and passes on the warning of a failed flush. */
-    public static void end(NbdDevice device, boolean evenInUse, Consumer<String> warnings) {
         try (NbdDriver driver = NbdDriver.open()) {
             if (!driver.attached(device)) {
                 throw new StorageException(ErrorCode.NOT_FOUND, "nothing is attached to " + device);
@@ -358,21 +337,31 @@ public final class Attachment implements AutoCloseable {
                 throw new StorageException(
                         ErrorCode.IN_USE, device + " is in use: unmount it first, or add --force");
             }
-            Optional<String> failure = evenInUse ? Optional.empty() : flush(device);
-            driver.detach(device);
-            if (failure.isPresent()) {
-                warnings.accept(
-                        "%s is detached, but its last writes may not be durable: %s"
-                                .formatted(device, failure.get()));
+            if (evenInUse) {
+                driver.detach(device);
+            } else {
+                flushAndDetach(Path.of(device.toString()), () -> driver.detach(device));
             }
         }
     }
 
+    /** Detaches in any case, because only that ends a flush that waits for a server. */
+    static void flushAndDetach(Path device, Runnable detach) {
+        Optional<String> failure = flush(device);
+        detach.run();
+        if (failure.isPresent()) {
+            throw new StorageException(
+                    ErrorCode.IO,
+                    "%s is detached, but its last writes may be lost (%s): check its data before you use it again"
+                            .formatted(device, failure.get()));
+        }
+    }
+
     /** Returns the reason if the flush fails. Closing a device only empties the page cache. */
-    private static Optional<String> flush(NbdDevice device) {
+    private static Optional<String> flush(Path device) {
         Supplier<Optional<String>> flush =
                 () -> {
-                    try (FileChannel channel = FileChannel.open(Path.of(device.toString()))) {
+                    try (FileChannel channel = FileChannel.open(device)) {
                         channel.force(true);
                         return Optional.empty();
                     } catch (IOException e) {

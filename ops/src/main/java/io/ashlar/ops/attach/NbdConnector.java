@@ -11,8 +11,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -48,47 +46,22 @@ public final class NbdConnector {
     }
 
     private final Supplier<Optional<TlsFiles>> tls;
-    private final BooleanSupplier encrypts;
 
-    private NbdConnector(Supplier<Optional<TlsFiles>> tls, BooleanSupplier encrypts) {
+    private NbdConnector(Supplier<Optional<TlsFiles>> tls) {
         this.tls = tls;
-        this.encrypts = encrypts;
     }
 
-    /** Returns a connector that always uses TLS if the process has a certificate. */
+    /** Returns a connector that uses only TLS if the process has a certificate. */
     public static NbdConnector of(Optional<TlsFiles> tls) {
         return encrypting(() -> tls);
     }
 
-    /** Like {@link #of}, and gets the files again for each connection, because they are renewed. */
-    public static NbdConnector encrypting(Supplier<Optional<TlsFiles>> tls) {
-        boolean present = tls.get().isPresent();
-        return new NbdConnector(tls, () -> present);
-    }
-
     /**
-     * Returns a connector that uses TLS only if a server refuses the export without it. A machine
-     * of the built-in authority always uses TLS, so that a false server cannot get plain text.
+     * Like {@link #of}, and gets the files for each connection, because they are renewed, and may
+     * not exist yet when a CSI plugin starts.
      */
-    public static NbdConnector preferringPlain(Supplier<Optional<TlsFiles>> tls) {
-        // Decided at the first connection, because a CSI plugin may start before its files exist.
-        return new NbdConnector(
-                tls, cached(() -> tls.get().flatMap(TlsFiles::machines).isPresent()));
-    }
-
-    private static BooleanSupplier cached(BooleanSupplier condition) {
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
-        return () -> {
-            if (!result.isDone()) {
-                result.complete(condition.getAsBoolean());
-            }
-            return result.join();
-        };
-    }
-
-    /** Returns a connector that reads the files only if a server refuses the export without TLS. */
-    public static NbdConnector onDemand(Supplier<Optional<TlsFiles>> tls) {
-        return new NbdConnector(tls, () -> false);
+    public static NbdConnector encrypting(Supplier<Optional<TlsFiles>> tls) {
+        return new NbdConnector(tls);
     }
 
     /**
@@ -98,8 +71,7 @@ public final class NbdConnector {
      */
     public ServedExport probe(List<HostPort> servers, String export) {
         try (ServerLink link = ServerLink.first(this, servers, export)) {
-            return new ServedExport(
-                    link.server(), export, link.export().volume(), link.connection().encrypted());
+            return new ServedExport(link.server(), export, link.export().volume());
         }
     }
 
@@ -107,32 +79,27 @@ public final class NbdConnector {
         return tls.get().isPresent();
     }
 
-    /** Returns the connector to try after a server has asked for TLS, if there is one. */
-    Optional<NbdConnector> upgraded() {
-        return encrypts.getAsBoolean()
-                ? Optional.empty()
-                : tls.get().map(_ -> new NbdConnector(tls, () -> true));
-    }
-
     /** Connects with a socket that the kernel can take. It needs Linux and platform threads. */
     Connection<NativeSocket> connectNative(HostPort server) {
-        loadLibrary();
+        Optional<TlsFiles> files = prepare();
         NativeSocket socket = NativeSocket.connect(server.resolve(), ServerLink.GREETING_TIMEOUT);
-        return negotiate(socket, socket::setTimeout);
+        return negotiate(socket, socket::setTimeout, files);
     }
 
     /** Connects with a socket of the JDK, which suits virtual threads. */
     Connection<SocketWire> connect(HostPort server) {
-        loadLibrary();
+        Optional<TlsFiles> files = prepare();
         SocketWire socket = SocketWire.connect(server, ServerLink.GREETING_TIMEOUT);
-        return negotiate(socket, socket::setTimeout);
+        return negotiate(socket, socket::setTimeout, files);
     }
 
-    /** On a slow machine, loading it during the handshake outlasts the server's timeout. */
-    private void loadLibrary() {
-        if (encrypts.getAsBoolean()) {
+    /** Loads the library too. On a slow machine, that would outlast the server's timeout. */
+    private Optional<TlsFiles> prepare() {
+        Optional<TlsFiles> files = tls.get();
+        if (files.isPresent()) {
             var _ = OpenSsl.isAvailable();
         }
+        return files;
     }
 
     /** Returns whether a server answers a new connection. */
@@ -145,16 +112,17 @@ public final class NbdConnector {
         }
     }
 
-    private <S extends Transport> Connection<S> negotiate(S socket, Consumer<Duration> timeout) {
+    private static <S extends Transport> Connection<S> negotiate(
+            S socket, Consumer<Duration> timeout, Optional<TlsFiles> tls) {
         try {
             timeout.accept(ServerLink.GREETING_TIMEOUT);
             NbdHandshake handshake = new NbdHandshake(socket);
             handshake.begin();
             timeout.accept(ServerLink.TAKEOVER_TIMEOUT);
-            if (!encrypts.getAsBoolean()) {
+            if (tls.isEmpty()) {
                 return new Connection<>(socket, socket);
             }
-            TlsFiles files = tls.get().orElseThrow();
+            TlsFiles files = tls.get();
             boolean exempt = handshake.startTls();
             // An older server with a client authority expects this process to be anonymous.
             boolean identified = exempt || files.clientTrustManager().isEmpty();

@@ -86,7 +86,7 @@ public final class Relay implements AutoCloseable {
     private final NbdHandshake.Export expected;
     private final Timeouts timeouts;
     private final Supplier<List<HostPort>> servers;
-    private NbdConnector connector;
+    private final NbdConnector connector;
     private List<HostPort> known = List.of();
     private volatile Optional<SocketChannel> current = Optional.empty();
 
@@ -220,7 +220,6 @@ public final class Relay implements AutoCloseable {
     private HostPort serving() {
         try (ServerLink link = ServerLink.first(connector, known, export)) {
             var _ = expected.afterReconnect(link.export(), link.server(), export);
-            connector = link.connector();
             return link.server();
         }
     }

@@ -7,10 +7,8 @@ import java.util.Optional;
  * An export that a server has opened for this process.
  *
  * @param volumeId empty if the server sent none
- * @param encrypted whether the connection used TLS
  */
-public record ServedExport(
-        HostPort server, String name, Optional<Long> volumeId, boolean encrypted) {
+public record ServedExport(HostPort server, String name, Optional<Long> volumeId) {
 
     /**
      * Returns whether a device is attached to this volume, and not to an earlier one of its name.

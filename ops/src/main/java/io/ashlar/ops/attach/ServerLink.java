@@ -6,7 +6,6 @@ import io.ashlar.common.error.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A connection that has completed the NBD handshake and can be handed to the kernel. */
@@ -24,17 +23,14 @@ final class ServerLink implements AutoCloseable {
     static final Duration FAILOVER_DELAY = Duration.ofSeconds(5);
 
     private final HostPort server;
-    private final NbdConnector connector;
     private final NbdConnector.Connection<NativeSocket> connection;
     private final NbdHandshake.Export export;
 
     private ServerLink(
             HostPort server,
-            NbdConnector connector,
             NbdConnector.Connection<NativeSocket> connection,
             NbdHandshake.Export export) {
         this.server = server;
-        this.connector = connector;
         this.connection = connection;
         this.export = export;
     }
@@ -57,17 +53,12 @@ final class ServerLink implements AutoCloseable {
                 options.accept(handshake);
                 NbdHandshake.Export export = handshake.go(volume);
                 connection.socket().setTimeout(Duration.ZERO);
-                return new ServerLink(server, connector, connection, export);
+                return new ServerLink(server, connection, export);
             } catch (StorageException e) {
                 connection.close();
                 throw e;
             }
         } catch (StorageException e) {
-            Optional<NbdConnector> upgraded =
-                    NbdHandshake.asksForTls(e) ? connector.upgraded() : Optional.empty();
-            if (upgraded.isPresent()) {
-                return open(upgraded.get(), server, volume, options);
-            }
             throw new StorageException(e.code(), server + ": " + e.getMessage(), e);
         }
     }
@@ -107,11 +98,6 @@ final class ServerLink implements AutoCloseable {
 
     NbdHandshake.Export export() {
         return export;
-    }
-
-    /** The connector for further connections. Once it has used TLS, it always does. */
-    NbdConnector connector() {
-        return connector;
     }
 
     NbdConnector.Connection<NativeSocket> connection() {

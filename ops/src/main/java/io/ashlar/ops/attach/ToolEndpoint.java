@@ -40,15 +40,12 @@ public final class ToolEndpoint {
             return tool.apply(NbdUris.PLAIN.uri(servers.getFirst(), export));
         }
         ServedExport served = connector.probe(servers, export);
-        if (!served.encrypted()) {
-            return tool.apply(NbdUris.PLAIN.uri(served.server(), export));
-        }
         Path directory = privateDirectory();
         Path socket = directory.resolve("nbd");
         try (IfEnded _ = new IfEnded(() -> delete(directory));
                 Relay _ =
                         Relay.forTool(
-                                connector.upgraded().orElse(connector),
+                                connector,
                                 socket,
                                 new Relay.Target(export, served.volumeId()),
                                 served.server())) {

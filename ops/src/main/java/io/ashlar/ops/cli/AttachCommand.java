@@ -88,8 +88,8 @@ final class AttachCommand implements Runnable {
             names = "--require-tls",
             paramLabel = "on|off",
             description =
-                    "Uses TLS even if a server does not ask for it. A machine of the built-in certificate authority always does (default: off).")
-    private OnOff requireTls = OnOff.OFF;
+                    "With off, uses plain text if the server allows it, except on a machine of the built-in certificate authority (default: on with --tls).")
+    private Optional<OnOff> requireTls = Optional.empty();
 
     AttachCommand(Session session) {
         this.session = session;
@@ -113,13 +113,23 @@ final class AttachCommand implements Runnable {
     }
 
     private NbdConnector connector() {
-        if (requireTls == OnOff.OFF && session.tlsDirectory().flatMap(MachineList::in).isEmpty()) {
-            return NbdConnector.onDemand(session::tls);
-        }
-        if (session.tlsDirectory().isEmpty()) {
+        if (requireTls.equals(Optional.of(OnOff.ON)) && session.tlsDirectory().isEmpty()) {
             throw new StorageException(ErrorCode.INVALID, "--require-tls needs --tls DIR");
         }
-        return NbdConnector.encrypting(session::tls);
+        boolean plain =
+                requireTls.equals(Optional.of(OnOff.OFF))
+                        && session.tlsDirectory().flatMap(MachineList::in).isEmpty()
+                        && isServedInPlainText();
+        return plain ? NbdConnector.PLAIN : NbdConnector.encrypting(session::tls);
+    }
+
+    private boolean isServedInPlainText() {
+        try {
+            var _ = NbdConnector.PLAIN.probe(addresses(), volume);
+            return true;
+        } catch (StorageException e) {
+            return false; // the attachment reports why, unless TLS is what was missing
+        }
     }
 
     private Attachment.Wish request() {

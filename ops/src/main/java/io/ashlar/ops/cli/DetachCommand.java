@@ -3,9 +3,7 @@ package io.ashlar.ops.cli;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
-import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,7 +15,6 @@ import picocli.CommandLine.Parameters;
 final class DetachCommand implements Runnable {
 
     private final Session session;
-    private final Warnings warnings;
 
     @Parameters(paramLabel = "/dev/nbdN")
     private NbdDevice device = new NbdDevice(0);
@@ -29,15 +26,13 @@ final class DetachCommand implements Runnable {
                             + "synced is LOST.")
     private boolean force;
 
-    DetachCommand(Session session, PrintWriter err) {
+    DetachCommand(Session session) {
         this.session = session;
-        this.warnings = new Warnings(session, err);
     }
 
     @Override
     public void run() {
-        Attachment.end(device, force, warnings);
-        warnings.succeeded();
+        Attachment.end(device, force);
         session.print(new DoneReport("detached", device.toString()));
     }
 }

@@ -60,7 +60,7 @@ final class MountCommand implements Runnable {
     @Override
     public void run() {
         ServedExport export =
-                NbdConnector.preferringPlain(session::tls)
+                NbdConnector.encrypting(session::tls)
                         .probe(
                                 servers.isEmpty()
                                         ? AttachCommand.servers(session, volume)
@@ -70,26 +70,23 @@ final class MountCommand implements Runnable {
                 new BulkExport(
                         List.of(export.server()),
                         volume,
-                        session.tls().filter(_ -> export.encrypted()),
+                        session.tls(),
                         () -> {},
                         BulkExport.PATIENCE);
         session.print(
                 MOUNTS.add(
                         export,
                         directory,
-                        attachOptions(export),
+                        attachOptions(),
                         new Formatting(format, () -> SnapshotSource.hasData(content))));
     }
 
     /**
      * Returns the options with which the unit, in another environment, reaches the same cluster.
      */
-    private List<String> attachOptions(ServedExport export) {
+    private List<String> attachOptions() {
         List<String> lines = new ArrayList<>();
         session.tlsDirectory().ifPresent(tls -> lines.add(HostConfigFiles.pathLine("tls", tls)));
-        if (export.encrypted()) {
-            lines.add("require-tls = on");
-        }
         servers.forEach(server -> lines.add("server = " + server));
         if (servers.isEmpty() && session.tls().flatMap(TlsFiles::machines).isEmpty()) {
             lines.add(

@@ -59,7 +59,7 @@ final class Subcommands {
         all.put("mount", () -> new MountCommand(session));
         all.put("unmount", () -> new UnmountCommand(session));
         all.put("attach", () -> new AttachCommand(session));
-        all.put("detach", () -> new DetachCommand(session, err));
+        all.put("detach", () -> new DetachCommand(session));
         all.put("server", () -> new ServerCommand(session));
         all.put("cluster", () -> new ClusterCommands(session, err));
         all.put("status", () -> new StatusCommand(session));

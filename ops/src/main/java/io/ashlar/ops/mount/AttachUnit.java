@@ -45,15 +45,20 @@ final class AttachUnit {
      * Stops and disables the unit.
      *
      * @param attached whether the volume is attached; the stop leaves a device that is in use
+     * @return false if the device was detached with an error, which a failed flush causes
      */
-    void disable(BooleanSupplier attached) {
+    boolean disable(BooleanSupplier attached) {
+        boolean wasAttached = attached.getAsBoolean();
         Systemctl.run("stop", name);
         if (attached.getAsBoolean()) {
             start(); // with TLS, the device's users wait for the unit
             throw failure(
                     ErrorCode.IN_USE, "has not detached the volume, which may still be in use");
         }
+        // 'systemctl stop' succeeds even if the unit's stop command has failed.
+        boolean failed = wasAttached && Systemctl.attempt("is-failed", name);
         Systemctl.run("disable", "--no-reload", name);
+        return !failed;
     }
 
     StorageException failure(ErrorCode code, String what) {

@@ -180,7 +180,12 @@ public final class Mounts {
     public String remove(String target) {
         return locked(() -> {
             String volume = target.contains("/") ? volumeAt(resolved(Path.of(target))) : target;
-            unmount(volume);
+            if (!unmount(volume)) {
+                throw new StorageException(
+                        ErrorCode.IO,
+                        "volume '%s' is unmounted, but its flush has failed, so its last writes may be lost: see 'journalctl -e', and check its file system"
+                                .formatted(volume));
+            }
             return volume;
         });
     }
@@ -195,8 +200,11 @@ public final class Mounts {
                                 ErrorCode.NOT_FOUND, FSTAB + " mounts no volume at " + directory));
     }
 
-    /** The lines go last, because a repeated command finds the volume by them. */
-    private static void unmount(String volume) throws IOException {
+    /**
+     * Returns whether the volume was flushed. The lines go last, because a repeated command finds
+     * the volume by them.
+     */
+    private static boolean unmount(String volume) throws IOException {
         Path config = config(volume);
         List<Fstab.Entry> entries =
                 fstab().entries().stream()
@@ -206,21 +214,35 @@ public final class Mounts {
             throw new StorageException(
                     ErrorCode.NOT_FOUND, "volume '" + volume + "' is not mounted on this machine");
         }
+        boolean flushed = true;
         for (Fstab.Entry entry : entries) {
+            flushed &= flush(entry.directory());
             Systemctl.attempt("stop", entry.directory().toString());
             if (!mountedAt(entry.directory()).isEmpty()) {
                 throw new StorageException(
                         ErrorCode.IN_USE,
-                        entry.directory() + " stays mounted: stop the programs that use it");
+                        entry.directory()
+                                + " stays mounted: stop the programs that use it"
+                                + (flushed
+                                        ? ""
+                                        : "; its flush has failed, so its last writes may be lost"));
             }
         }
-        new AttachUnit(volume).disable(() -> attached(volume).isPresent());
+        flushed &= new AttachUnit(volume).disable(() -> attached(volume).isPresent());
         Files.deleteIfExists(config);
         DurableFile.syncNames(CONFIGS);
         for (Fstab.Entry entry : entries) {
             write(fstab().without(entry));
         }
         Systemctl.run("daemon-reload");
+        return flushed;
+    }
+
+    /** Flushes a mounted file system, because unmounting it reports no errors. */
+    private static boolean flush(Path directory) {
+        return mountedAt(directory).isEmpty()
+                || new Tool("sync", "coreutils").end("--file-system", directory.toString()).code()
+                        == 0;
     }
 
     private static Path config(String volume) {

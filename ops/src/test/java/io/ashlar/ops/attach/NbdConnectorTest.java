@@ -2,11 +2,9 @@ package io.ashlar.ops.attach;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.nbd.protocol.Access;
@@ -17,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -92,26 +89,14 @@ class NbdConnectorTest {
     }
 
     @Test
-    void aConnectorThatPrefersPlainTextUsesTlsWhereTheRulesNeedIt() throws Exception {
+    void aCertificateThatIsMissingFailsTheConnection() throws Exception {
         try (TlsServer server =
-                new TlsServer(
-                        root, TlsMode.OPTIONAL, ClientAuthority.NONE, "anonymous public rw")) {
-            server.cluster().create("public", 1 << 20, 1);
+                new TlsServer(root, TlsMode.OPTIONAL, ClientAuthority.NONE, "anonymous db rw")) {
             NbdConnector connector =
-                    NbdConnector.preferringPlain(() -> Optional.of(server.member()));
-            List<HostPort> servers = List.of(server.address());
-            try (ServerLink open = ServerLink.first(connector, servers, "public");
-                    ServerLink closed = ServerLink.first(connector, servers, "db");
-                    ServerLink next = ServerLink.first(closed.connector(), servers, "public")) {
-                assertFalse(open.connection().encrypted());
-                assertTrue(closed.connection().encrypted());
-                assertTrue(next.connection().encrypted());
-            }
-            Supplier<Optional<TlsFiles>> missing =
-                    () -> Optional.of(TlsFiles.in(root.resolve("missing")));
-            assertFalse(NbdConnector.onDemand(missing).probe(servers, "public").encrypted());
-            NbdConnector undecided = NbdConnector.preferringPlain(missing);
-            refused("cert.pem", () -> undecided.probe(servers, "public"));
+                    NbdConnector.encrypting(
+                            () -> Optional.of(TlsFiles.in(root.resolve("missing"))));
+
+            refused("cert.pem", () -> connector.probe(List.of(server.address()), "db"));
         }
     }
 }

@@ -120,4 +120,15 @@ class TlsClientsTest extends CommandRunner {
 
         succeeds("volume create db --size 1MiB --mirrors 1", "nbds://");
     }
+
+    @Test
+    void aCommandWithACertificateNeverUsesPlainText() throws IOException {
+        try (TlsServer server = start(TlsMode.OFF, "anonymous * rw")) {
+            Path image = Files.write(root.resolve("image"), new byte[4096]);
+
+            fails("does not offer TLS", "volume import db " + image);
+            fails("does not offer TLS", "bench db");
+            fails("does not offer TLS", "mount db /nonexistent --server " + server.address());
+        }
+    }
 }

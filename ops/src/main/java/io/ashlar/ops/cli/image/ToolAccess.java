@@ -11,7 +11,7 @@ import io.ashlar.ops.report.NbdUris;
 import java.util.List;
 import java.util.function.Function;
 
-/** Gives qemu-img or fio access to a volume, with this process's certificate where it is needed. */
+/** Gives qemu-img or fio access to a volume, over TLS if this process has a certificate. */
 public final class ToolAccess {
 
     private final NbdUris uris;
@@ -27,10 +27,7 @@ public final class ToolAccess {
         Answer.Servers all = NbdUris.awaitReport(cluster);
         uris = NbdUris.of(all);
         servers = Addresses.of(view, all.servers());
-        connector =
-                uris.tlsRequired().contains(servers.getFirst())
-                        ? NbdConnector.encrypting(cluster::tls)
-                        : NbdConnector.preferringPlain(cluster::tls);
+        connector = NbdConnector.encrypting(cluster::tls);
     }
 
     /** Returns the URI to show to the user. */

@@ -42,7 +42,7 @@ public interface ClusterCalls extends MetadataRequests {
 
     /** Returns the connector for the NBD connections of nodes. */
     default NbdConnector connector() {
-        return NbdConnector.preferringPlain(() -> access().tls());
+        return NbdConnector.encrypting(() -> access().tls());
     }
 
     /** Returns the access that the operations in {@code io.ashlar.ops.action} need. */
