@@ -126,7 +126,7 @@ def drain(trial, server, kept):
     trial.cluster.ashlar("server", "undrain", server)
     trial.cluster.create(f"{trial.volume}-after", "1MiB")
     trial.expect(any(devices(trial, server).values()), f"{server} gets mirrors again")
-    trial.cluster.ashlar("volume", "delete", f"{trial.volume}-after")
+    trial.cluster.ashlar("volume", "delete", f"{trial.volume}-after", "--purge")
     kept.done()
 
 

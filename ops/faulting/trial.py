@@ -162,7 +162,7 @@ class Trial:
 
     def delete(self, ballast):
         ballast.end()
-        self.cluster.ashlar("volume", "delete", ballast.name, "--force")
+        self.cluster.ashlar("volume", "delete", ballast.name, "--force", "--purge")
 
     def write_apart(self):
         """Blocks that the load does not touch, written and flushed; returns their stamps."""

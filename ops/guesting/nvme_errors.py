@@ -142,7 +142,7 @@ def reports_a_full_cluster(stage: Stage, host: Host, disk: str) -> None:
     write = f"yes | dd of={disk} bs=1M seek=1 iflag=fullblock oflag=direct conv=notrunc,fsync"
     host.refused(f"{write} count=255", "No space left on device")
     host.expect_block(disk, 0, "B")
-    stage.cluster.ashlar("volume", "delete", "ballast", "--force")
+    stage.cluster.ashlar("volume", "delete", "ballast", "--force", "--purge")
     host.do(f"until {write} count=8; do sleep 1; done")
 
 

@@ -200,8 +200,11 @@ def restore_into_new_cluster(release: Release) -> None:
                    and pod["spec"]["nodeName"] == NODES[1]]
         wait("the node has trimmed the volume", lambda: "trimmed volume" in release.api.text(
             f"pods/{plugin}/log?container=driver", NAMESPACE))
-    wait("the snapshots of the class are deleted",
-         lambda: "pvc-" not in release.ashlar("volume", "list", "--deleted"))
+
+    def purged() -> bool:
+        release.ashlar("volume", "purge", "--all")
+        return "pvc-" not in release.ashlar("volume", "list", "--deleted")
+    wait("the snapshots of the class are deleted", purged)
 
 
 def check_refusals(release: Release, apps: Applications) -> None:

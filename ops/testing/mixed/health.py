@@ -67,7 +67,8 @@ class _Site:
         world.cluster.stop([name for name in self.live() if name in self.keyless])
         world.cluster.heal()
         if self.full:
-            self.task.command("volume", "delete", "filler", "--force", done_if="NOT_FOUND")
+            self.task.command("volume", "delete", "filler", "--force", "--purge",
+                              done_if="NOT_FOUND")
         checks.await_redundancy(world)
         checks.check_contents(world, self.step.rng)
         self.step.balance_volumes()

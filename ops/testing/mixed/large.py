@@ -63,7 +63,8 @@ class LargeVolume:
         self._task.command("backup", "restore", backup, "--to", "restored", "--mirrors", 1,
                            "--store", self._store, done_if="ALREADY_EXISTS")
         self._verify("restored", blocks)
-        self._task.command("volume", "delete", "restored", "--force", done_if="NOT_FOUND")
+        self._task.command("volume", "delete", "restored", "--force", "--purge",
+                           done_if="NOT_FOUND")
 
     def check_devices(self) -> None:
         """Compares every in-sync mirror with the model. The servers must be stopped."""

@@ -87,6 +87,7 @@ def create_encrypted(task: Task) -> Volume:
 def delete(task: Task, volume: Volume) -> None:
     task.command("volume", "delete", volume.name, "--snapshots", "--force", done_if="NOT_FOUND",
                  api=Request("DELETE", f"/v1/volumes/{volume.name}?snapshots=true&force=true"))
+    task.command("volume", "purge", volume.name, done_if="NOT_FOUND")
     del task.world.volumes[volume.name]
 
 
@@ -101,17 +102,12 @@ def undelete(task: Task, volume: Volume) -> None:
     task.command("volume", "unprotect", volume.name)
     task.command("settings", "--undelete-period", "1d")
     task.command(*deletion, done_if="NOT_FOUND")
-    task.command("settings", "--undelete-period", "off")
     task.await_healing()
-    events = task.query("events", "--volume", volume.name)["events"]
-    if any("was purged to free space" in event["message"] for event in events):
-        del task.world.volumes[volume.name]
-    else:
-        task.command("volume", "undelete", f"{volume.name}~{number}", done_if="NOT_FOUND",
-                     api=Request("POST", f"/v1/deleted-volumes/{number}/undelete",
-                                 {"name": volume.name}))
-        task.verify(volume)
-        task.verify_snapshot(f"{volume.name}@{name}", volume.snapshots[name])
+    task.command("volume", "undelete", f"{volume.name}~{number}", done_if="NOT_FOUND",
+                 api=Request("POST", f"/v1/deleted-volumes/{number}/undelete",
+                             {"name": volume.name}))
+    task.verify(volume)
+    task.verify_snapshot(f"{volume.name}@{name}", volume.snapshots[name])
     task.command("volume", "purge", "--all")  # what other operations have deleted meanwhile
 
 

@@ -64,7 +64,7 @@ def interrupt_restore_as_new_volume(task: Task) -> None:
 
     def delete() -> None:
         if exists():
-            task.world.commands.attempt("volume", "delete", name, "--force")
+            task.world.commands.attempt("volume", "delete", name, "--force", "--purge")
 
     _interrupt(task, name, words, reset=delete)
     _check_refusals(task, name, store)

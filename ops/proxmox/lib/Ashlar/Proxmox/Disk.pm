@@ -135,19 +135,17 @@ sub _deactivate_with_snapshots {
 }
 
 sub remove {
-    my ($self, %options) = @_;
+    my ($self) = @_;
     my $volume = $self->find or return;
     die "Ashlar: $volume->{name} is protected from deletion: run 'ashlar volume unprotect $volume->{name}' first\n"
         if $volume->{deleteProtection};
 
-    # An API that does not report the protection does not know the parameter either.
-    my $purge = $options{purge} && defined $volume->{deleteProtection};
     $self->_deactivate_with_snapshots(discard => 1);
 
     # Another host that sends no I/O would keep its paths to a deleted volume.
     $self->_request(DELETE => '/publications', ignore => 'NOT_FOUND') if !$volume->{rewrite};
     $self->_request(
-        DELETE => '?force=true&snapshots=true' . ($purge ? '&purge=true' : q{}),
+        DELETE => '?force=true&snapshots=true',
         etag   => $volume->{etag},
         ignore => 'NOT_FOUND');
     return;

@@ -457,7 +457,7 @@ sub volume_import {
     };
     return "$storeid:$name" if $done;
     chomp(my $error = $@);
-    eval { $disk->()->remove(purge => 1); 1 } or $error .= "; the incomplete disk $name remains";
+    eval { $disk->()->remove; 1 } or $error .= "; the incomplete disk $name remains";
     die "$error\n";
 }
 

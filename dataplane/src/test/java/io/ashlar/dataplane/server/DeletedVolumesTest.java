@@ -57,7 +57,10 @@ final class DeletedVolumesTest {
     }
 
     private static boolean delete(TestCluster cluster, String volume, boolean force) {
-        return cluster.client().submit(new Command.DeleteVolume(volume, force))
+        return cluster.client()
+                        .submit(
+                                new Command.DeletePermanently(
+                                        new Command.DeleteVolume(volume, force)))
                 instanceof Answer.Done;
     }
 

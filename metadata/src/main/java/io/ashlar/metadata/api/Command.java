@@ -183,8 +183,8 @@ public sealed interface Command {
     record UnpublishVolume(String volume, String node, long number) implements Command {}
 
     /**
-     * Deletes a volume. Its servers delete its mirrors once the cluster's undelete period, if it
-     * has one, has passed.
+     * Deletes a volume. Its servers delete its mirrors once the cluster's undelete period has
+     * passed.
      *
      * @param force whether to delete the volume even if a live coordinator holds its lease, or it
      *     is published to a node

@@ -1444,7 +1444,7 @@ public sealed interface Event {
     record DeletionConfigured(DeletionSettings settings) implements Event {
         @Override
         public int level() {
-            return Feature.UNDELETE.peerLevel();
+            return (settings.explicit() ? Feature.EXPLICIT_DELETION : Feature.UNDELETE).peerLevel();
         }
     }
 

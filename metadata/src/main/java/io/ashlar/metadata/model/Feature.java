@@ -119,7 +119,9 @@ public enum Feature {
     /** Volumes that read from a backup or an NBD export while they copy it. */
     EXTERNAL_SOURCES(16, 11),
     /** A minimum of one copy for a volume with three or more mirrors. */
-    SINGLE_COPY(17, 0);
+    SINGLE_COPY(17, 0),
+    /** Settings for deletion that give up the undelete period, or data for space. */
+    EXPLICIT_DELETION(17, 0);
 
     private final int peerLevel;
     private final int serverLevel;

@@ -141,7 +141,7 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "test");
         VolumeId db = volume("db").id();
         long epoch = forceLease(db, 1);
-        done(new Command.DeleteVolume("db", true, true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
         assertEquals(List.of(db), replanned(1));
         assertEquals(epoch, row(db).lease().epoch());
     }
@@ -173,7 +173,7 @@ class ClonesTest extends CatalogFixture {
     void aDeletedCloneNeedsNothing() {
         cloned("db", "monday", "test");
         done(new Command.DeleteSnapshot("db", "monday"));
-        done(new Command.DeleteVolume("test", true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("test", true)));
         assertEquals(List.of(), tables.snapshots().rows());
         assertEquals(List.of(volume("db")), tables.volumes().rows());
     }
@@ -181,7 +181,7 @@ class ClonesTest extends CatalogFixture {
     @Test
     void aDeletedVolumeIsThereForClonesOfItsSnapshots() {
         VolumeRow test = cloned("db", "monday", "test");
-        done(new Command.DeleteVolume("db", true, true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
         assertEquals(List.of(test), list(new Query.ListVolumes()).volumes());
         assertEquals(2, tables.volumes().rows().size());
         VolumeRow other = volumeAfter(newVolume("db", GIB, new VolumePolicy(2, 1)));
@@ -246,11 +246,11 @@ class ClonesTest extends CatalogFixture {
         List.of("a", "b", "c").forEach(name -> cloned("db", "monday", name));
         done(new Command.DeleteSnapshot("db", "monday"));
         assertEquals(List.of(), copying());
-        done(new Command.DeleteVolume("db", true, true));
-        done(new Command.DeleteVolume("a", true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("a", true)));
         assertEquals(List.of(), copying());
 
-        done(new Command.DeleteVolume("b", true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("b", true)));
         assertEquals(List.of("c"), copying());
     }
 
@@ -259,7 +259,7 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "a");
         done(new Command.DeleteSnapshot("db", "monday"));
         assertEquals(List.of(), copying());
-        done(new Command.DeleteVolume("db", true, true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
         assertEquals(List.of("a"), copying());
     }
 
@@ -269,10 +269,10 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "a");
         take("db", "tuesday");
         cloned("db", "tuesday", "b");
-        done(new Command.DeleteVolume("db", true, true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
         assertEquals(List.of(), copying());
 
-        done(new Command.DeleteVolume("a", true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("a", true)));
         assertEquals(List.of("b"), copying());
     }
 
@@ -281,7 +281,7 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "middle");
         take("middle", "fresh");
         cloned("middle", "fresh", "leaf");
-        done(new Command.DeleteVolume("middle", true, true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("middle", true, true)));
         assertEquals(List.of(), copying());
     }
 
@@ -326,7 +326,7 @@ class ClonesTest extends CatalogFixture {
         assertEquals(List.of("c"), copying(), "the snapshot with the fewest clones");
         plannedSnapshot("db", "s227");
         assertEquals(List.of("a", "b", "c"), copying());
-        done(new Command.DeleteVolume("c", true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("c", true)));
         done(new Command.DeleteSnapshot("db", "s3"));
         assertEquals(List.of(), copying());
     }
@@ -338,7 +338,7 @@ class ClonesTest extends CatalogFixture {
         VolumeId db = volume("db").id();
         done(new Command.RecordTrimmed(db));
         assertFalse(volume("db").trimmed(), "it is not deleted");
-        done(new Command.DeleteVolume("db", true, true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
         done(releaseLease(db, 1, row(db).lease().epoch()));
         assertEquals(List.of(db), neglected(1, 2, 3));
 
@@ -355,7 +355,7 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "a");
         cloned("db", "monday", "b");
         VolumeId db = volume("db").id();
-        done(new Command.DeleteVolume("db", true, true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
         assertEquals(List.of(), status().problems());
 
         ExtentRow extent = view(catalog.ask(new Query.ReadVolume(db))).extents().getFirst();
@@ -379,7 +379,7 @@ class ClonesTest extends CatalogFixture {
     }
 
     private static Command keepingSnapshots(String volume) {
-        return new Command.DeleteVolume(volume, true, false, true);
+        return new Command.DeletePermanently(new Command.DeleteVolume(volume, true, false, true));
     }
 
     private List<String> listed(boolean retained) {
@@ -410,7 +410,7 @@ class ClonesTest extends CatalogFixture {
         assertEquals(List.of("db", "restored"), listed(true));
         done(new Command.DeleteSnapshot("db", "tuesday"));
         assertEquals(List.of("restored"), listed(true), "the name is free");
-        done(new Command.DeleteVolume("restored", true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("restored", true)));
         assertEquals(List.of(), tables.volumes().rows());
         assertEquals(List.of(), tables.locations().rows());
     }
@@ -418,9 +418,11 @@ class ClonesTest extends CatalogFixture {
     @Test
     void keptSnapshotsAreDeletedTogetherOnRequest() {
         take("db", "tuesday");
-        refused(ErrorCode.INVALID, new Command.DeleteVolume("db", true, true, true));
+        refused(
+                ErrorCode.INVALID,
+                new Command.DeletePermanently(new Command.DeleteVolume("db", true, true, true)));
         done(keepingSnapshots("db"));
-        done(new Command.DeleteVolume("db", false, true));
+        done(new Command.DeletePermanently(new Command.DeleteVolume("db", false, true)));
         assertEquals(List.of(), tables.volumes().rows());
         assertEquals(List.of(), tables.names().rows());
     }

@@ -19,6 +19,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.MaintenanceWindow;
@@ -105,6 +106,14 @@ public final class Cluster {
     public static Command.CreateVolume newVolume(String name, long size, VolumePolicy policy) {
         return new Command.CreateVolume(UUID.randomUUID(), name, size, 0, policy);
     }
+
+    /** Makes deletions final, and lets a full device cost snapshots. */
+    public static final Command DELETE_FOR_SPACE =
+            new Command.ConfigureDeletion(DeletionSettings.of(Optional.empty(), true));
+
+    /** Makes deletions final. */
+    public static final Command NO_UNDELETE =
+            new Command.ConfigureDeletion(DeletionSettings.of(Optional.empty(), false));
 
     /** A catalog with servers 1 to n, each registered with nonce 1. */
     public static Catalog catalog(int servers) {

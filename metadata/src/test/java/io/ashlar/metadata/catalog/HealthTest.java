@@ -343,7 +343,7 @@ class HealthTest extends CatalogFixture {
         assertEquals(List.of(Kind.NO_KEY), faults(secret));
         assertEquals(List.of("secret"), problems(ProblemKind.UNAVAILABLE.id()));
 
-        accepted(new Command.DeleteVolume("secret", true));
+        accepted(new Command.DeletePermanently(new Command.DeleteVolume("secret", true)));
         assertEquals(List.of(), status().problems());
     }
 

@@ -62,6 +62,7 @@ class HoldsTest {
      * retention.
      */
     private List<SnapshotId> expired(boolean full) {
+        cluster.accepted(Cluster.DELETE_FOR_SPACE);
         ShortDevices devices = new ShortDevices(cluster);
         devices.store(
                 db,

@@ -96,7 +96,7 @@ final class IdleExtentsTest extends CatalogFixture {
     @Test
     void aDeletedVolumeLeavesNoRecord() {
         assertEquals(List.of(7L), tables.table(Schema.IDLE_EXTENTS).rows());
-        catalog.submit(new Command.DeleteVolume("db", true));
+        catalog.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", true)));
         assertEquals(List.of(), tables.table(Schema.IDLE_EXTENTS).rows());
     }
 

@@ -125,6 +125,7 @@ final class PairCluster {
         accepted(new Command.FormCluster(Cluster.ID));
         accepted(new Command.Configure(new ClusterSettings(0, STEP)));
         accepted(new Command.SwitchBalancer(false));
+        accepted(Cluster.DELETE_FOR_SPACE);
         addServer(1);
         addServer(2);
         base = create(newVolume("base", TWO_MIRRORS), PairStorage.WORK);
@@ -182,7 +183,7 @@ final class PairCluster {
     }
 
     void keepDeletedVolumes(Period period) {
-        accepted(new Command.ConfigureDeletion(new DeletionSettings(Optional.of(period), true)));
+        accepted(new Command.ConfigureDeletion(DeletionSettings.of(Optional.of(period), true)));
     }
 
     void addServer(int n) {

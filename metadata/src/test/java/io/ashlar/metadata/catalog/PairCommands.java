@@ -368,7 +368,7 @@ final class PairCommands {
                 new Command.RemoveHostKey(PairCluster.HOST_WITH_KEY, true),
                 new Command.SwitchBalancer(true),
                 new Command.ConfigureDeletion(
-                        new DeletionSettings(Optional.of(PairCluster.HOURLY), false)),
+                        DeletionSettings.of(Optional.of(PairCluster.HOURLY), false)),
                 new Command.CancelOperation(ID),
                 new Command.ExpireRequests(List.of(ID)),
                 new Command.CreateVolume(ID, "new", PairCluster.MIB, 0, PairCluster.TWO_MIRRORS),

@@ -76,7 +76,7 @@ final class RecoveryTest extends CatalogFixture {
     @Test
     void aMirrorOfADeletedVolumeIsNotNeeded() {
         rollBack();
-        accepted(new Command.DeleteVolume("v", true));
+        accepted(new Command.DeletePermanently(new Command.DeleteVolume("v", true)));
 
         assertFalse(needed());
         refused(ErrorCode.NOT_FOUND, "no extent", new Command.RelistMirror(holder(1, 1), FOUND));

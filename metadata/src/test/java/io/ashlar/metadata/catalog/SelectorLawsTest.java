@@ -71,7 +71,7 @@ class SelectorLawsTest {
             if (step % CHECK_EVERY == 0) {
                 SelectorSync.due(tables).forEach(cluster::accepted);
                 assertEquals(List.of(), SelectorSync.due(tables));
-                tables.volumes().rows().stream().filter(row -> !row.deleted()).forEach(this::check);
+                tables.volumes().rows().stream().filter(VolumeRow::live).forEach(this::check);
                 Tables imported = cluster.imported();
                 for (TableSpec<?, ?> spec :
                         List.of(Schema.SCHEDULE_COUNTS, Schema.VOLUME_SCHEDULES, Schema.SELECTED)) {

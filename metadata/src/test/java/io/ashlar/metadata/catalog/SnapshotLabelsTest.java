@@ -29,7 +29,8 @@ class SnapshotLabelsTest {
                 Map.of("a", "1"),
                 cluster.imported().table(Schema.SNAPSHOT_LABELS).rows().getFirst().labels());
 
-        cluster.accepted(new Command.DeleteVolume("db", false, true));
+        cluster.accepted(
+                new Command.DeletePermanently(new Command.DeleteVolume("db", false, true)));
         assertFalse(cluster.applies(late));
         assertEquals(List.of(), cluster.tables.table(Schema.SNAPSHOT_LABELS).rows());
     }

@@ -15,7 +15,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Feature;
@@ -33,10 +32,12 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.RoleChange;
+import io.ashlar.metadata.table.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,11 @@ class SpaceOrderTest {
     private final ShortDevices devices = new ShortDevices(cluster);
     private final VolumeId mail = cluster.make("mail");
     private final VolumeId db = cluster.make("db");
+
+    @BeforeEach
+    void allowsDeletionForSpace() {
+        cluster.accepted(Cluster.DELETE_FOR_SPACE);
+    }
 
     private SnapshotId scheduled(VolumeId volume) {
         long schedule = cluster.addSchedule(cluster.row(volume).name());
@@ -84,7 +90,7 @@ class SpaceOrderTest {
     private void keepDeletedVolumes() {
         cluster.accepted(
                 new Command.ConfigureDeletion(
-                        new DeletionSettings(Optional.of(new Period(86_400)), true)));
+                        DeletionSettings.of(Optional.of(new Period(86_400)), true)));
     }
 
     private String lastEvent() {
@@ -172,11 +178,14 @@ class SpaceOrderTest {
     }
 
     @Test
-    void theSettingForbidsTheDeletion() {
+    void nothingGoesByDefault() {
+        cluster.tables.table(Schema.DELETION_SETTINGS).remove(DeletionSettings.KEY);
         mailHasALargeSnapshot();
-        cluster.accepted(
-                new Command.ConfigureDeletion(new DeletionSettings(Optional.empty(), false)));
+        devices.store(db, span(0, 0, 200));
+        cluster.accepted(new Command.DeleteVolume("db", false));
+
         assertNothingGoes();
+        assertTrue(cluster.row(db).recoverable());
     }
 
     @Test
@@ -378,20 +387,5 @@ class SpaceOrderTest {
         cluster.accepted(
                 new Command.DropPoints(PairReplication.GROUP, List.of(last.value()), "a device"));
         assertEquals(List.of(last), snapshots(db));
-    }
-
-    @Test
-    void peersOfAnEarlierReleaseCanApplyTheDropOfAPoint() {
-        offerAPoint();
-        Command drop =
-                new Command.DropPoints(
-                        PairReplication.GROUP,
-                        List.of(snapshots(db).getLast().value()),
-                        "a device");
-
-        Event event = cluster.plan(drop);
-        assertEquals(Feature.REPLICATION.peerLevel(), event.level());
-        assertTrue(cluster.applies(event));
-        assertEquals(List.of(), snapshots(db));
     }
 }

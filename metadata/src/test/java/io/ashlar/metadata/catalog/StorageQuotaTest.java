@@ -124,10 +124,11 @@ class StorageQuotaTest {
         long token = token(8, 0, 0);
         cluster.snapshot(cluster.make("q-1"));
         cluster.accepted(cloneOf("q-1", "q-2"));
-        cluster.accepted(new Command.DeleteVolume("q-1", false, true));
+        cluster.accepted(
+                new Command.DeletePermanently(new Command.DeleteVolume("q-1", false, true)));
         report();
         assertOverQuota("can store 6GiB", as(token, newVolume("q-3")));
-        cluster.accepted(new Command.DeleteVolume("q-2", false));
+        cluster.accepted(new Command.DeletePermanently(new Command.DeleteVolume("q-2", false)));
         cluster.accepted(as(token, newVolume("q-3")));
     }
 

@@ -68,8 +68,11 @@ class TableGrowthTest {
                         new BackupRow(volume, snapshot, cluster.now, "/store", "b"), 0, 0));
         cluster.accepted(ApiCluster.cloneOf(name, "clone" + day));
         cluster.accepted(new Command.RenameVolume(name, "renamed" + day, false));
-        cluster.accepted(new Command.DeleteVolume("renamed" + day, true, true));
-        cluster.accepted(new Command.DeleteVolume("clone" + day, true, true));
+        cluster.accepted(
+                new Command.DeletePermanently(
+                        new Command.DeleteVolume("renamed" + day, true, true)));
+        cluster.accepted(
+                new Command.DeletePermanently(new Command.DeleteVolume("clone" + day, true, true)));
         SelectorSync.due(cluster.tables).forEach(cluster::accepted);
         expire(day * DAY);
     }
@@ -102,7 +105,7 @@ class TableGrowthTest {
         VolumeId kept = cluster.make("kept");
         expiry.watch(cluster.tables, 0);
         VolumeId gone = cluster.make("gone");
-        cluster.accepted(new Command.DeleteVolume("gone", false));
+        cluster.accepted(new Command.DeletePermanently(new Command.DeleteVolume("gone", false)));
 
         expire(DAY);
         expire(2 * DAY - 1);
@@ -114,7 +117,7 @@ class TableGrowthTest {
     @Test
     void aNewLeaderRemovesABacklogOfRequestsInPages() {
         VolumeId gone = cluster.make("gone");
-        cluster.accepted(new Command.DeleteVolume("gone", false));
+        cluster.accepted(new Command.DeletePermanently(new Command.DeleteVolume("gone", false)));
         for (int i = 1; i < 2500; i++) {
             cluster.tables.requests().put(UUID.randomUUID(), gone);
         }
@@ -167,9 +170,14 @@ class TableGrowthTest {
 
     private static long rowsOfDeletion(int snapshots) {
         ApiCluster site = with(1, snapshots);
-        site.accepted(new Command.DeleteVolume("v0", true, false, /* keepSnapshots= */ true));
+        site.accepted(
+                new Command.DeletePermanently(
+                        new Command.DeleteVolume("v0", true, false, /* keepSnapshots= */ true)));
         CountedTables tables = new CountedTables(site.tables);
-        Applier.apply(tables.view(), site.plan(new Command.DeleteVolume("v0", true, true)));
+        Applier.apply(
+                tables.view(),
+                site.plan(
+                        new Command.DeletePermanently(new Command.DeleteVolume("v0", true, true))));
         assertEquals(List.of(), site.tables.volumes().rows());
         return tables.rows();
     }
@@ -186,7 +194,7 @@ class TableGrowthTest {
         }
         site.accepted(
                 new Command.ConfigureDeletion(
-                        new DeletionSettings(
+                        DeletionSettings.of(
                                 Optional.of(Period.parse("1d")).filter(_ -> undeletePeriod),
                                 true)));
         site.accepted(new Command.DeleteVolume("v0", true, false, /* keepSnapshots= */ true));

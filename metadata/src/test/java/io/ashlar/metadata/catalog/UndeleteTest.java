@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
@@ -14,10 +15,13 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.catalog.periodic.DeletedVolumeExpiry;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
+import io.ashlar.metadata.catalog.rules.MachineRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Quota;
@@ -35,9 +39,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the undelete period and delete protection in the tables. */
 class UndeleteTest {
@@ -78,7 +85,7 @@ class UndeleteTest {
 
     private static Command period(String text) {
         return new Command.ConfigureDeletion(
-                new DeletionSettings(Optional.of(Period.parse(text)), true));
+                DeletionSettings.of(Optional.of(Period.parse(text)), false));
     }
 
     private List<Command> due(Tables tables, long millis) {
@@ -96,6 +103,41 @@ class UndeleteTest {
 
     private List<SnapshotRow> listedSnapshots() {
         return new SnapshotPages(query -> (Answer.Snapshots) c.catalog.ask(query)).all();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // the row of release 0.3.0, whether init has made the cluster, and the period in effect
+        "1d, true, true, 1d",
+        "7d, true, false, 7d",
+        "7d, false, false, 7d",
+        ", true, false,",
+        ", true, true,",
+        ", false, true,",
+        ", false, false, 1d"
+    })
+    void storedDefaultsOfTheEarlierReleaseAreNoChoice(
+            @Nullable String stored, boolean forSpace, boolean init, @Nullable String period) {
+        DeletionSettings row =
+                DeletionSettings.of(Optional.ofNullable(stored).map(Period::parse), forSpace);
+        assertTrue(c.applies(new Event.DeletionConfigured(row)));
+        if (init) {
+            c.tables
+                    .table(Schema.MACHINES)
+                    .put(MachineRule.KEY, new MachineList(1, "c".repeat(64), 120_000, List.of()));
+        }
+        assertEquals(
+                DeletionSettings.of(Optional.ofNullable(period).map(Period::parse), false),
+                DeletionRule.settings(c.tables));
+
+        c.accepted(new Command.ConfigureDeletion(row));
+        assertEquals(row, DeletionRule.settings(c.imported()));
+    }
+
+    @Test
+    void onlySettingsThatLoseDataWaitForTheUpgrade() {
+        assertEquals(Feature.UNDELETE.peerLevel(), c.plan(period("7d")).level());
+        assertEquals(Feature.EXPLICIT_DELETION.peerLevel(), c.plan(Cluster.NO_UNDELETE).level());
     }
 
     @Test
@@ -204,7 +246,7 @@ class UndeleteTest {
     void itExpiresAfterThePeriodThatItWasDeletedWith() {
         c.snapshot(db);
         c.accepted(DELETE);
-        c.accepted(new Command.ConfigureDeletion(DeletionSettings.DEFAULT));
+        c.accepted(Cluster.NO_UNDELETE);
         VolumeId next = c.make("db");
         pass(HOUR_MILLIS - 1);
         assertTrue(exists(db));
@@ -374,6 +416,42 @@ class UndeleteTest {
     }
 
     @Test
+    void onlyAnAdministratorPurgesOrUnprotects() {
+        long tenant = c.token("tenant", Role.VOLUMES, "", Quota.NONE);
+        long admin = c.token("admin", Role.ADMIN, "", Quota.NONE);
+        c.make("log");
+        c.accepted(
+                ApiCluster.as(
+                        tenant,
+                        new Command.ChangeSettings("log", Map.of("deleteProtection", "true"))));
+        c.snapshot(db);
+        c.accepted(ApiCluster.as(tenant, new Command.DeleteVolume("db", false, false, true)));
+        c.refused(ErrorCode.DENIED, ApiCluster.as(tenant, new Command.DeletePermanently(DELETE)));
+
+        for (Command command :
+                List.of(
+                        purge,
+                        new Command.ChangeSettings("log", Map.of("deleteProtection", "false")),
+                        new Command.DeletePermanently(new Command.DeleteVolume("log", false)))) {
+            c.refused(ErrorCode.DENIED, "only an administrator", ApiCluster.as(tenant, command));
+            c.accepted(ApiCluster.as(admin, command));
+        }
+    }
+
+    @Test
+    void aTenantCannotPurgeVolumesByDeletingTheirGroup() {
+        long tenant = c.token("tenant", Role.VOLUMES, "", Quota.NONE);
+        c.accepted(new Command.SetRemote(PairReplication.REMOTE, PairReplication.SETTINGS));
+        c.accepted(PairReplication.create(true));
+        String group = c.tables.table(Schema.REPLICATIONS).rows().getFirst().name();
+
+        c.refused(
+                ErrorCode.DENIED,
+                "only an administrator",
+                ApiCluster.as(tenant, new Command.DeleteReplication(group, true)));
+    }
+
+    @Test
     void itCountsAgainstTheQuotaOfStoredBytesUntilItIsPurged() {
         c.accepted(
                 new Command.CreateLimitedToken(
@@ -382,7 +460,7 @@ class UndeleteTest {
         Command create =
                 ApiCluster.as(c.tables.tokens().rows().getFirst().id(), ApiCluster.newVolume("d2"));
         c.accepted(DELETE);
-        c.refused(ErrorCode.OVER_QUOTA, "purge deleted volumes", create);
+        c.refused(ErrorCode.OVER_QUOTA, "ask an administrator to purge", create);
         c.accepted(purge);
         c.accepted(create);
     }
@@ -429,9 +507,7 @@ class UndeleteTest {
     }
 
     @Test
-    void thePeriodHasALimitAndNeedsUpgradedServers() {
+    void thePeriodHasALimit() {
         c.refused(ErrorCode.INVALID, period("366d"));
-        c.reportLevel(2, 8);
-        c.refused(ErrorCode.WRONG_VERSION, period("1d"));
     }
 }

@@ -151,7 +151,7 @@ class VolumeTest extends CatalogFixture {
         small.submit(register(1, 1, "a", GIB));
         assertInstanceOf(Answer.Volume.class, small.submit(createVolume("a", 8 * GIB, 1)));
         assertEquals(ErrorCode.NO_SPACE, refusal(small.submit(createVolume("b", 8 * GIB, 1))));
-        small.submit(new Command.DeleteVolume("a", false));
+        small.submit(new Command.DeletePermanently(new Command.DeleteVolume("a", false)));
         assertInstanceOf(Answer.Volume.class, small.submit(createVolume("b", 8 * GIB, 1)));
     }
 
@@ -159,7 +159,9 @@ class VolumeTest extends CatalogFixture {
     void leavesNothingOfADeletedVolumeButItsRequest() {
         Catalog other = catalog(3);
         other.submit(createVolume("db", 40 * GIB, 3));
-        assertInstanceOf(Answer.Done.class, other.submit(new Command.DeleteVolume("db", false)));
+        assertInstanceOf(
+                Answer.Done.class,
+                other.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", false))));
 
         assertEquals(List.of(), other.tables().volumes().rows());
         assertEquals(List.of(), other.tables().names().rows());
@@ -167,7 +169,11 @@ class VolumeTest extends CatalogFixture {
         assertEquals(List.of(), other.tables().locations().rows());
         assertEquals(List.of(Usage.NONE, Usage.NONE, Usage.NONE), other.tables().usage().rows());
         assertEquals(
-                ErrorCode.NOT_FOUND, refusal(other.submit(new Command.DeleteVolume("db", false))));
+                ErrorCode.NOT_FOUND,
+                refusal(
+                        other.submit(
+                                new Command.DeletePermanently(
+                                        new Command.DeleteVolume("db", false)))));
     }
 
     @Test
@@ -214,7 +220,7 @@ class VolumeTest extends CatalogFixture {
         Query again = new Query.ListMirrors(server(2), all.snapshotsEnded(), all.mirrorsGone());
         catalog.submit(createVolume("other", GIB, 3));
         assertEquals(0, mirrorsOn(again).knownMirrors().below(), "nothing is to be dropped");
-        catalog.submit(new Command.DeleteVolume("db", false));
+        catalog.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", false)));
         assertEquals(1, mirrorsOn(again).mirrors().size());
         assertEquals(7, mirrorsOn(again).knownMirrors().below());
     }
@@ -245,7 +251,7 @@ class VolumeTest extends CatalogFixture {
             assertEquals(extent.mirrors(), extent.inSync());
         }
         assertEquals(new Usage(6, 2 * 40 * GIB), usage(catalog));
-        catalog.submit(new Command.DeleteVolume("db", false));
+        catalog.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", false)));
         assertEquals(Usage.NONE, usage(catalog));
     }
 

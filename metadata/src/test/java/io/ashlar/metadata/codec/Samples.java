@@ -456,7 +456,7 @@ public final class Samples {
     private static final Assignment ASSIGNMENT =
             new Assignment(List.of(320L, 321L), Assignment.State.SCHEDULED, 322);
     private static final DeletionSettings DELETION =
-            new DeletionSettings(Optional.of(new Period(3600)), true);
+            DeletionSettings.of(Optional.of(new Period(3600)), true);
     private static final DeletedVolume DELETED =
             new DeletedVolume(
                     VOLUME,

@@ -60,14 +60,14 @@ final class SettingsCommand implements Runnable {
             names = "--undelete-period",
             paramLabel = "PERIOD|off",
             description =
-                    "How long a volume that is deleted from now on is kept for 'volume undelete', such as 12h or 7d; at most 365d (default: off in a new cluster).")
+                    "How long a volume that is deleted from now on is kept for 'volume undelete', such as 12h or 7d; at most 365d (default: 1d in a new cluster).")
     private Optional<String> undeletePeriod = Optional.empty();
 
     @Option(
             names = "--delete-snapshots-for-space",
             paramLabel = "on|off",
             description =
-                    "Whether scheduled snapshots may be deleted as the last way to relieve a nearly full device (default: on in a new cluster).")
+                    "Whether deleted volumes may be purged early, and a replica's earlier points and scheduled snapshots deleted, to relieve a nearly full device (default: off in a new cluster).")
     private Optional<OnOff> deleteSnapshotsForSpace = Optional.empty();
 
     SettingsCommand(Session session) {
@@ -111,7 +111,7 @@ final class SettingsCommand implements Runnable {
     }
 
     private DeletionSettings changed(DeletionSettings now) {
-        return new DeletionSettings(
+        return DeletionSettings.of(
                 undeletePeriod.map(SettingsCommand::period).orElse(now.undeletePeriod()),
                 deleteSnapshotsForSpace
                         .map(value -> value == OnOff.ON)

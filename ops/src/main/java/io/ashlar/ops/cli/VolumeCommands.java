@@ -83,6 +83,8 @@ import io.ashlar.ops.report.VolumeSettingsReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -792,7 +794,7 @@ final class VolumeCommands {
     @Command(
             name = "delete",
             description =
-                    "Deletes a volume and all its mirrors. If the cluster has an undelete period, the data is kept until that ends.")
+                    "Deletes a volume. It keeps its space, and can be undeleted, until the undelete period ends.")
     void delete(
             @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
@@ -841,6 +843,26 @@ final class VolumeCommands {
         });
         warnings.succeeded();
         session.print(new DoneReport("deleted", name));
+        if (!purge && session.format() == OutputFormat.TEXT) {
+            sayWhatIsKept(name);
+        }
+    }
+
+    private void sayWhatIsKept(String name) {
+        try {
+            new RecoverableVolumes(session)
+                    .list(name + "~").stream()
+                            .max(Comparator.comparingLong(RecoverableVolume::deletedMillis))
+                            .ifPresent(kept ->
+                                    progress.printf(
+                                            "%1$s can be undeleted until %2$s; 'ashlar volume purge %1$s' frees its space now%n",
+                                            kept.reference(),
+                                            Instant.ofEpochSecond(kept.expiresMillis() / 1000)));
+        } catch (StorageException e) {
+            progress.println(
+                    "see 'ashlar volume list --deleted' for what is kept: " + e.getMessage());
+        }
+        progress.flush();
     }
 
     @Command(

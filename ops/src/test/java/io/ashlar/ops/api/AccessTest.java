@@ -45,7 +45,7 @@ class AccessTest {
             setDeleteProtection PVA {'enabled':false}
             listDeletedVolumes pvPVA
             undeleteVolume PVA {}
-            purgeVolume PVA
+            purgeVolume A
             getPlacement pvPVA
             getSpace pvPVA
             getVolumeSpace pvPVA
@@ -237,7 +237,7 @@ class AccessTest {
                 ApiClient.Reply reply = client.send(probe.on("a-missing"));
                 String context = probe.id + " by " + kind + ": " + reply.text();
                 boolean aboutAnUnknownId =
-                        probe.id.matches("unschedule.*|undeleteVolume|purgeVolume|removeHostKey")
+                        probe.id.matches("unschedule.*|undeleteVolume|removeHostKey")
                                 && kind.equals("P");
                 assertEquals(
                         !probe.allowed.contains(kind),

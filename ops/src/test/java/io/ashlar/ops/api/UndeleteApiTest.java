@@ -25,7 +25,6 @@ class UndeleteApiTest {
     UndeleteApiTest(@TempDir Path store) {
         api = new TestApi(store);
         tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);
-        ashlar("settings --undelete-period 7d");
     }
 
     private String ashlar(String line) {
@@ -44,14 +43,14 @@ class UndeleteApiTest {
     }
 
     @Test
-    void aTenantUndeletesAndPurgesItsOwnVolumes() {
+    void aTenantUndeletesItsOwnVolumesAndOnlyAnAdministratorPurges() {
         String first = createAndDelete("a-db");
         String second = createAndDelete("a-db");
         String foreign = createAndDelete("b-db");
         assertEquals(List.of(first, second), tenant.list("/v1/deleted-volumes?limit=1", "id"));
         tenant.send("GET /v1/volumes/a-db").expect(404);
-        tenant.send("DELETE /v1/deleted-volumes/" + foreign).expect(403);
-        tenant.send("DELETE /v1/deleted-volumes/0").expect(400);
+        tenant.send("POST /v1/deleted-volumes/" + foreign + "/undelete {}").expect(403);
+        api.admin.send("DELETE /v1/deleted-volumes/0").expect(400);
         for (int attempt = 0; attempt < 2; attempt++) {
             tenant.withKey("k")
                     .send("POST /v1/deleted-volumes/" + first + "/undelete {}")
@@ -60,21 +59,25 @@ class UndeleteApiTest {
         assertEquals(1, tenant.list("/v1/volumes/a-db/snapshots").size());
         tenant.send("POST /v1/deleted-volumes/" + second + "/undelete {}")
                 .expectProblem(409, "ALREADY_EXISTS", "--as NEW");
-        assertEquals(204, tenant.send("DELETE /v1/deleted-volumes/" + second).status());
-        assertEquals(
-                204,
-                tenant.send("DELETE /v1/volumes/a-db?snapshots=true&force=true&purge=true")
-                        .status());
+        for (String purge :
+                List.of(
+                        "DELETE /v1/deleted-volumes/" + second,
+                        "DELETE /v1/volumes/a-db?snapshots=true&force=true&purge=true")) {
+            tenant.send(purge).expectProblem(403, "DENIED", "admin");
+            assertEquals(204, api.admin.send(purge).status());
+        }
         assertEquals(List.of(foreign), api.admin.list("/v1/deleted-volumes", "id"));
         assertTrue(
                 tenant.list("/v1/events", "message")
-                        .contains("token tenant: deleted volume a-db~" + second + " was purged"));
+                        .contains("token admin: deleted volume a-db~" + second + " was purged"));
     }
 
     @Test
     void aProtectedVolumeSaysSoAndIsNotDeleted() {
         api.createWithSnapshot("a-db");
         tenant.send("PUT /v1/volumes/a-db/delete-protection {'enabled':true}").expect(200);
+        tenant.send("PUT /v1/volumes/a-db/delete-protection {'enabled':false}")
+                .expectProblem(403, "DENIED", "only an administrator");
         tenant.send("DELETE /v1/volumes/a-db?force=true&snapshots=true")
                 .expectProblem(409, "CONFLICT", "ashlar volume unprotect a-db");
         assertTrue(
@@ -103,11 +106,13 @@ class UndeleteApiTest {
 
     @Test
     void eachSettingLeavesTheOtherUnchanged() {
-        ashlar("settings --delete-snapshots-for-space off");
         assertTrue(
-                ashlar("settings").contains("undelete period 1w, delete snapshots for space off"));
+                ashlar("settings").contains("undelete period 1d, delete snapshots for space off"));
+        ashlar("settings --delete-snapshots-for-space on");
+        assertTrue(
+                ashlar("settings").contains("undelete period 1d, delete snapshots for space on"));
         ashlar("settings --undelete-period off");
         assertTrue(
-                ashlar("settings").contains("undelete period off, delete snapshots for space off"));
+                ashlar("settings").contains("undelete period off, delete snapshots for space on"));
     }
 }

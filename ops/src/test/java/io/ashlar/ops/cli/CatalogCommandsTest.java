@@ -71,7 +71,7 @@ class CatalogCommandsTest {
             host-key confirm: ConfirmHostKey
             host-key remove: RemoveHostKey
             agent: RestoreMachines EnrolMachine CreateHostKey
-            init: RestoreMachines CreateJoinToken ConfigureDeletion
+            init: RestoreMachines CreateJoinToken
             join: DrainServer DrainDevice RemoveDevice ExitMaintenance RemoveServer ForceRemoveServer
             machine token: CreateJoinToken
             machine revoke-token: RevokeJoinToken

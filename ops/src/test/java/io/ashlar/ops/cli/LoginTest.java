@@ -26,7 +26,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,10 +41,9 @@ class LoginTest extends CommandRunner {
             0 volume create a-1 --size 1MiB --compression zstd
             1 volume create a-1 --size 1MiB
             2 volume create a-2
-            0 volume create a-2 --size 1MiB --delete-protection
-            1 volume delete a-2
-            0 volume unprotect a-2
+            0 volume create a-2 --size 1MiB
             0 volume protect a-1
+            1 volume delete a-1
             0 volume grow a-1 --size 2MiB
             0 volume set a-1 --mirrors 2
             0 volume set a-1 --compression off
@@ -77,8 +75,7 @@ class LoginTest extends CommandRunner {
             0 volume list --deleted
             0 volume undelete a-3
             0 volume delete a-3
-            0 volume purge a-3
-            0 volume delete a-4 --purge
+            0 volume delete a-4
             1 volume show a-4 -o json
             0 volume list
             0 top --once
@@ -90,6 +87,10 @@ class LoginTest extends CommandRunner {
     private static final String FOR_ADMINISTRATORS =
             """
             0 df
+            0 volume purge a-3
+            0 volume create a-6 --size 1MiB --delete-protection
+            0 volume unprotect a-6
+            0 volume delete a-6 --purge
             0 df --mirrors 2
             0 balance
             0 explain a-1
@@ -145,8 +146,7 @@ class LoginTest extends CommandRunner {
                 .rows()
                 .forEach(row -> twin.token(row.name(), row.role(), row.prefix(), row.quota()));
         CommandRunner direct = CommandRunner.on(twin);
-        Stream.of(direct, CommandRunner.on(api.cluster))
-                .forEach(each -> each.ashlar("settings --undelete-period 1d"));
+
         assertAll(
                 script.lines()
                         .map(line ->
@@ -179,6 +179,11 @@ class LoginTest extends CommandRunner {
     void aTenantGetsTheSameOutputForItsVolumes() {
         logIn(Role.VOLUMES, "a-");
         assertSameAsDirect(FOR_TENANTS);
+        succeeds("volume create a-6 --size 1MiB");
+        for (String command :
+                List.of("volume purge a-3", "volume delete a-6 --purge", "volume unprotect a-1")) {
+            fails("only an administrator", command);
+        }
         for (String command : List.of("status", "explain a-1", "server list", "df --mirrors 3")) {
             fails("without a prefix", command);
         }

@@ -182,7 +182,7 @@ class SnapshotCliTest extends CommandRunner {
         succeeds("snapshot create two@b");
         succeeds("snapshot clone two@b three");
         succeeds("snapshot delete data@a --yes");
-        succeeds("volume delete two --force --snapshots");
+        succeeds("volume delete two --force --snapshots --purge");
 
         succeeds("snapshot list --deleted");
         assertEquals(

@@ -164,7 +164,7 @@ class SpaceCliTest extends CommandRunner {
     @Test
     void theCommandsForADeletedParentFreeItsSpace() {
         reportSizes();
-        succeeds("volume delete golden --snapshots");
+        succeeds("volume delete golden --snapshots --purge");
         snapshot("vm2");
         assertContains(succeeds("df"), "golden~1 (deleted) 16MiB 1 0B 8MiB 8MiB 0B -");
         Answer.Servers servers = catalog.servers();

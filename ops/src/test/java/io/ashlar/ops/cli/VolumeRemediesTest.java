@@ -148,9 +148,9 @@ class VolumeRemediesTest extends Remedies {
         Advice advice = finding("explain", "is blocked");
         assertFalse(advice.text.contains("rebuild"), advice.text);
         advice.perform(
-                        "restore a backup to a new volume, and delete volume (\\w+)",
-                        name -> ashlar("volume delete " + name))
-                .assertGone();
+                "restore a backup to a new volume, and delete volume (\\w+)",
+                name -> ashlar("volume delete " + name));
+        finding("explain", "is blocked").run("volume purge db~1").assertGone();
     }
 
     @Test

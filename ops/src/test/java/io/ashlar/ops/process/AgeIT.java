@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.action.snapshot.SnapshotCreation;
+import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.api.ApiClient;
 import io.ashlar.ops.attach.PlainClient;
 import io.ashlar.ops.backup.Backups;
@@ -202,7 +203,9 @@ class AgeIT {
                         new SnapshotCreation(cluster.metadata(), LIMIT)
                                 .run(List.of(new SnapshotName(volume, "s"))),
                 backUp);
-        metadata.submit(new Command.DeleteVolume(volume, true, true), Answer.Done.class);
+        metadata.submit(
+                new Command.DeletePermanently(new Command.DeleteVolume(volume, true, true)),
+                Answer.Done.class);
     }
 
     private void cycleThroughApi(ApiClient api, String volume) {
@@ -216,6 +219,9 @@ class AgeIT {
                 () -> api.send("POST " + path + "/snapshots {'name':'s'}").expect(201),
                 () -> backUp(api, volume));
         api.send("DELETE " + path + "?force=true&snapshots=true").expect(204);
+        RecoverableVolumes deleted =
+                new RecoverableVolumes(MetadataRequests.over(cluster.metadata()));
+        deleted.purge(deleted.get(volume));
     }
 
     private void use(String volume, Runnable snapshot, Runnable backUp) {

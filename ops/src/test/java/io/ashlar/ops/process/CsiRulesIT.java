@@ -516,6 +516,7 @@ class CsiRulesIT {
         Await.until(
                 "no lease", LIMIT, () -> row(cluster, volume).lease().holder(), Optional::isEmpty);
         controller.call(DELETE, new OneVolume(volume), Done.class);
+        cluster.ashlar("volume", "purge", volume);
     }
 
     @Test

@@ -124,7 +124,7 @@ class DatabaseIT {
         }
         assertTrue(changes > before, changes + " changes in " + name + ", " + before + " earlier");
         for (String volume : new String[] {"tables", "log"}) {
-            cluster.ashlar("volume", "delete", volume + "-" + name, "--yes");
+            cluster.ashlar("volume", "delete", volume + "-" + name, "--purge", "--yes");
             cluster.ashlar("snapshot", "delete", volume + "@" + name, "--yes");
         }
         return changes;

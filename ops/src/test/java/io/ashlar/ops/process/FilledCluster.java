@@ -244,7 +244,7 @@ final class FilledCluster implements AutoCloseable {
     }
 
     void delete(String volume) {
-        run("volume delete " + volume + " --force --snapshots --yes");
+        run("volume delete " + volume + " --force --snapshots --purge --yes");
     }
 
     @Override

@@ -105,7 +105,7 @@ class GroupSnapshotsIT {
                 assertTrue(inData == inLog || inData == inLog + 1, both);
             }
         }
-        cluster.ashlar("volume", "delete", "tables", "--snapshots", "--yes", "--force");
-        cluster.ashlar("volume", "delete", "journal", "--snapshots", "--yes", "--force");
+        cluster.ashlar("volume", "delete", "tables", "--snapshots", "--yes", "--force", "--purge");
+        cluster.ashlar("volume", "delete", "journal", "--snapshots", "--yes", "--force", "--purge");
     }
 }

@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.authority.Applicant;
@@ -25,6 +26,7 @@ import io.ashlar.ops.authority.JoinToken;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.OfflineEnrolment;
 import io.ashlar.ops.cli.CommandRunner;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -247,13 +249,19 @@ final class LocalCluster implements AutoCloseable {
         List.copyOf(paused).forEach(this::resume);
         startStopped();
         awaitServers();
+        RecoverableVolumes deleted = new RecoverableVolumes(MetadataRequests.over(metadata));
+        deleted.list("").forEach(deleted::purge);
         if (metadata.ask(new Query.ListVolumes(false, VolumeSelection.ALL, /* retained= */ true))
                 instanceof Answer.Volumes(var volumes, _, _)) {
             for (VolumeRow volume : volumes) {
                 Await.until(
                         "volume " + volume.name() + " is deleted",
                         COMMAND_LIMIT,
-                        () -> metadata.submit(new Command.DeleteVolume(volume.name(), true, true)),
+                        () ->
+                                metadata.submit(
+                                        new Command.DeletePermanently(
+                                                new Command.DeleteVolume(
+                                                        volume.name(), true, true))),
                         answer -> answer instanceof Answer.Done);
             }
         }

@@ -147,7 +147,7 @@ class PrometheusIT {
             fill.succeed(LIMIT);
         }
         assertEquals(1, cluster.log("server-1").split("is full: writes", -1).length - 1);
-        cluster.ashlar("volume", "delete", "ballast", "--force");
+        cluster.ashlar("volume", "delete", "ballast", "--force", "--purge");
         prometheus.awaitFiring("it is deleted");
     }
 

@@ -100,7 +100,7 @@ final class RestoredServerTest {
 
     /** Moves a mirror, grows a volume, and flattens a clone by deleting its parent. */
     private void changeTheTables() {
-        ashlar("volume delete base --snapshots --force");
+        ashlar("volume delete base --snapshots --force --purge");
         ashlar("volume grow grown --size 2MiB");
         write("grown", MIB);
         String from = deviceOf("moved");
@@ -126,7 +126,7 @@ final class RestoredServerTest {
         ashlar("volume create new --size 1MiB --mirrors 1");
         ashlar("volume import new " + exported + " --format raw");
         assertArrayEquals(content, read("new"));
-        ashlar("volume delete vm --force");
+        ashlar("volume delete vm --force --purge");
     }
 
     private void refused(String reason, String volume, long mirror) {

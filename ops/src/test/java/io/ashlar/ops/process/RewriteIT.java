@@ -260,7 +260,7 @@ class RewriteIT {
             ashlar("rewrite finish db --force");
             assertArrayEquals(monday, read("db"));
 
-            ashlar("volume delete filler --force");
+            ashlar("volume delete filler --force --purge");
             ashlar("snapshot unschedule db --snapshots --yes");
             Await.until(
                     "there is free space",

@@ -83,7 +83,11 @@ final class VolumeHistory {
 
     private void delete(Made volume) {
         String name = volume.command.name();
-        Answer answer = answer(() -> metadata.submit(new Command.DeleteVolume(name, true)));
+        Answer answer =
+                answer(() ->
+                        metadata.submit(
+                                new Command.DeletePermanently(
+                                        new Command.DeleteVolume(name, true))));
         if (!(answer instanceof Answer.Done)) { // an attempt whose response was lost succeeded
             assertEquals(ErrorCode.NOT_FOUND, refusal(() -> answer));
         }

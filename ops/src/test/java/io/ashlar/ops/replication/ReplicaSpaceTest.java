@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
 
 /** Transfers to a simulated replica whose device has room for only a few blocks. */
 class ReplicaSpaceTest extends OnTwoSites {
+    private static final Command DELETE_FOR_SPACE =
+            new Command.ConfigureDeletion(DeletionSettings.of(Optional.empty(), true));
+
     private int capacity = 8;
 
     ReplicaSpaceTest() {
@@ -100,6 +103,7 @@ class ReplicaSpaceTest extends OnTwoSites {
 
     @Test
     void onlyTheOldestPointMakesRoomForANewOne() {
+        replica.accept(DELETE_FOR_SPACE);
         List<ReplicationPoint> before = fillWithPoints();
         assertTrue(reaches(() -> replica.state().points().size() == 2));
         // The device has not reported the freed space yet.
@@ -111,6 +115,7 @@ class ReplicaSpaceTest extends OnTwoSites {
 
     @Test
     void noPointGoesIfTheTransferWouldStillNotFit() {
+        replica.accept(DELETE_FOR_SPACE);
         List<ReplicationPoint> before = fillWithPoints();
         write(primary, 9, 0, 1, 2, 3, 4);
 
@@ -119,10 +124,8 @@ class ReplicaSpaceTest extends OnTwoSites {
     }
 
     @Test
-    void noPointGoesIfTheSettingForbidsIt() {
+    void noPointGoesByDefault() {
         List<ReplicationPoint> before = fillWithPoints();
-        replica.accept(
-                new Command.ConfigureDeletion(new DeletionSettings(Optional.empty(), false)));
 
         assertFalse(catchesUp());
         assertEquals(before, replica.state().points());

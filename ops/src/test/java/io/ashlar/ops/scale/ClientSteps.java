@@ -254,7 +254,11 @@ final class ClientSteps {
         back();
         System.out.printf(
                 "  deleted in %.2f s%n",
-                Timing.seconds(() -> group.client().submit(new Command.DeleteVolume(name, true))));
+                Timing.seconds(() ->
+                        group.client()
+                                .submit(
+                                        new Command.DeletePermanently(
+                                                new Command.DeleteVolume(name, true)))));
     }
 
     private BulkClient open(int server, String name) {

@@ -136,7 +136,7 @@ public final class CommandPlanner {
             case Command.CloneWithSettings c ->
                     ClonePlans.clone(
                             tables, leader, c.creation(), SettingsPlans.parse(c.settings()));
-            case Command.ConfigureDeletion c -> DeletionPlans.configure(tables, leader, c);
+            case Command.ConfigureDeletion c -> DeletionPlans.configure(tables, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
             case Command.AdvertiseNvme c -> ServerPlans.advertiseNvme(tables, c);
             case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
@@ -181,7 +181,7 @@ public final class CommandPlanner {
             case Command.ConfirmHostKey c -> HostKeyPlans.confirm(tables, leader, c);
             case Command.RemoveHostKey c -> HostKeyPlans.remove(tables, c);
             case Command.AdoptIdentity c -> IdentityPlans.adopt(tables, leader, c);
-            case Command.DropPoints c -> PointSpacePlans.drop(tables, leader, c);
+            case Command.DropPoints c -> PointSpacePlans.drop(tables, c);
             case Command.AddToReplication c -> GroupVolumePlans.add(tables, c);
             case Command.MatchVolumes c -> GroupVolumePlans.match(tables, c);
             case Command.ReportPeriod c -> PeerSettingsPlans.period(tables, c);

@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
@@ -95,6 +96,7 @@ final class DelegationPlans {
                 };
         return switch (inner) {
             case Proposed(Event change) -> {
+                checkKeepsData(change);
                 Optional<String> excess = QuotaRule.excess(tables, token, change);
                 if (excess.isPresent()) {
                     throw new Refusal(ErrorCode.OVER_QUOTA, excess.get());
@@ -142,6 +144,16 @@ final class DelegationPlans {
                     ErrorCode.DENIED,
                     "token '%s' has the role %s, and this request needs the role %s"
                             .formatted(token.name(), word(token.role()), word(needed)));
+        }
+    }
+
+    private void checkKeepsData(Event change) {
+        Optional<String> what = DeletionRule.needsAdministrator(tables, change);
+        if (what.isPresent() && token.role() != Role.ADMIN) {
+            throw new Refusal(
+                    ErrorCode.DENIED,
+                    "token '%s' has the role %s, and only an administrator may %s"
+                            .formatted(token.name(), word(token.role()), what.get()));
         }
     }
 

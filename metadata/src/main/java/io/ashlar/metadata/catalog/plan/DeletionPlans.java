@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -15,16 +16,21 @@ import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
+import io.ashlar.metadata.catalog.rules.SourceRule;
+import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeletedVolume;
-import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Validates the commands that delete, undelete, purge or protect a volume, or change the settings
@@ -37,22 +43,21 @@ final class DeletionPlans {
 
     private DeletionPlans() {}
 
-    static Decision configure(TablesView tables, LeaderView leader, Command.ConfigureDeletion c) {
-        if (c.settings().equals(DeletionRule.settings(tables))) {
-            return new Answered(new Answer.Done());
+    static Decision configure(TablesView tables, Command.ConfigureDeletion c) {
+        Optional<Period> period = c.settings().undeletePeriod();
+        if (period.isPresent() && period.get().seconds() > MAX_PERIOD.seconds()) {
+            throw Refusal.invalid(
+                    "the undelete period must be at most %s, not %s"
+                            .formatted(MAX_PERIOD, period.get()));
         }
-        c.settings()
-                .undeletePeriod()
-                .ifPresent(period -> {
-                    if (period.seconds() > MAX_PERIOD.seconds()) {
-                        throw Refusal.invalid(
-                                "the undelete period must be at most %s, not %s"
-                                        .formatted(MAX_PERIOD, period));
-                    }
-                    SnapshotPlans.checkServers(
-                            tables, leader.reports(), Feature.UNDELETE, "an undelete period");
-                });
-        return new Proposed(new Event.DeletionConfigured(c.settings()));
+        // Safe values need not be explicit, so that they can be set during an upgrade.
+        boolean forSpace = c.settings().deleteSnapshotsForSpace();
+        DeletionSettings row = new DeletionSettings(period, forSpace, period.isEmpty() || forSpace);
+        return tables.table(Schema.DELETION_SETTINGS)
+                        .get(DeletionSettings.KEY)
+                        .equals(Optional.of(row))
+                ? new Answered(new Answer.Done())
+                : new Proposed(new Event.DeletionConfigured(row));
     }
 
     static Decision delete(TablesView tables, LeaderView leader, Command.DeleteVolume c) {
@@ -162,9 +167,26 @@ final class DeletionPlans {
                     "the backup schedules of volume '%s' would exceed the cluster's maximum of %s: remove one with 'ashlar backup unschedule' first"
                             .formatted(deleted.name(), ScheduleCounts.MAX_JOBS));
         }
+        SourceRule.of(tables, c.volume()).ifPresent(source -> checkSpace(tables, leader, source));
         return new Proposed(
                 new Event.VolumeUndeleted(
                         c.volume(), deleted.deletedMillis(), name, leader.clockMillis()));
+    }
+
+    /** The rest of the copy reserves its space again. */
+    private static void checkSpace(TablesView tables, LeaderView leader, SourceRow source) {
+        VolumeRow volume = tables.volumes().require(source.volume());
+        List<Long> needs =
+                IntStream.range(0, volume.extents().size())
+                        .mapToObj(extent -> source.reservation(extent).remainingBytes())
+                        .toList();
+        SpaceRule.shortage(tables, leader, volume, needs)
+                .ifPresent(reason -> {
+                    throw new Refusal(
+                            ErrorCode.NO_SPACE,
+                            "there is no room to continue the %s of volume '%s': %s; free space or add a device first"
+                                    .formatted(source.description(), volume.name(), reason));
+                });
     }
 
     static Decision purge(TablesView tables, Command.PurgeVolume c) {

@@ -8,7 +8,6 @@ import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
 import io.ashlar.metadata.catalog.space.TransferRoom;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
@@ -42,7 +41,7 @@ final class PointSpacePlans {
     }
 
     /** Ignores the points that are gone, or that the group needs by now. */
-    static Decision drop(TablesView tables, LeaderView leader, Command.DropPoints c) {
+    static Decision drop(TablesView tables, Command.DropPoints c) {
         ReplicationRow row = ReplicationPlans.existing(tables, c.name());
         ReplicationState state = row.state();
         List<ReplicationPoint> dropped =
@@ -63,10 +62,7 @@ final class PointSpacePlans {
                         state.withPending(state.pending().filter(stays))
                                 .withPoints(state.points().stream().filter(stays).toList()),
                         row.status());
-        int level = Feature.SPACE_ORDER.peerLevel();
-        // During an upgrade, the points go without a cluster event.
-        if (decision instanceof Decision.Proposed(Event.ReplicationChanged change)
-                && (tables.tally().level() >= level || leader.allPeersSupport(level))) {
+        if (decision instanceof Decision.Proposed(Event.ReplicationChanged change)) {
             String names =
                     dropped.stream().map(ReplicationPoint::name).collect(Collectors.joining(", "));
             return new Decision.Proposed(
@@ -94,7 +90,7 @@ final class PointSpacePlans {
                                 .formatted(row.name());
         return new TransferRoom(tables, leader)
                 .next(wanted)
-                .map(points -> drop(tables, leader, points))
+                .map(points -> drop(tables, points))
                 .orElseThrow(() ->
                         new Refusal(
                                 ErrorCode.NO_SPACE,

@@ -4,6 +4,7 @@ import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.RewriteProgress;
@@ -25,10 +26,31 @@ public final class DeletionRule {
 
     private DeletionRule() {}
 
+    /** Returns the settings that are in effect. */
     public static DeletionSettings settings(TablesView tables) {
         return tables.table(Schema.DELETION_SETTINGS)
                 .get(DeletionSettings.KEY)
+                .map(row -> inEffect(tables, row))
                 .orElse(DeletionSettings.DEFAULT);
+    }
+
+    /**
+     * Returns what a stored row means. Unless it is explicit, a value that loses data counts only
+     * where it cannot be a default of release 0.3.0. Those were deletion for space, and no undelete
+     * period except in a cluster from {@code init}. A row with both defaults was stored only after
+     * a change back to them, which counts as turning the period off.
+     */
+    private static DeletionSettings inEffect(TablesView tables, DeletionSettings row) {
+        if (row.explicit()) {
+            return DeletionSettings.of(row.undeletePeriod(), row.deleteSnapshotsForSpace());
+        }
+        boolean periodWasSet =
+                row.undeletePeriod().isPresent()
+                        || row.deleteSnapshotsForSpace()
+                        || tables.table(Schema.MACHINES).get(MachineRule.KEY).isPresent();
+        return periodWasSet
+                ? DeletionSettings.of(row.undeletePeriod(), false)
+                : DeletionSettings.DEFAULT;
     }
 
     public static boolean isProtected(TablesView tables, VolumeId volume) {
@@ -59,6 +81,30 @@ public final class DeletionRule {
                                                                 == RewriteProgress.Undo.DELETION
                                                         && !row.imported())
                                         .isEmpty());
+    }
+
+    /**
+     * Returns why only an administrator may cause an event, if it removes a protection, or data
+     * that could otherwise be undeleted.
+     */
+    public static Optional<String> needsAdministrator(TablesView tables, Event event) {
+        return switch (event) {
+            case Event.VolumePurged _ -> Optional.of("purge a deleted volume");
+            case Event.VolumeDeleted e
+                    when find(tables, e.volume()).isPresent()
+                            || period(tables, tables.volumes().require(e.volume())).isPresent() ->
+                    Optional.of("purge a volume: delete it without purging");
+            case Event.ReplicationDeleted e
+                    when e.volumes() && settings(tables).undeletePeriod().isPresent() ->
+                    Optional.of(
+                            "delete replicas with their group, which cannot be undone: promote and delete the group, and then delete its volumes");
+            case Event.VolumeSettingsChanged e
+                    when isProtected(tables, e.policy().volume())
+                            && !VolumeSettings.parse(e.next())
+                                    .isSet(VolumeSetting.DELETE_PROTECTION) ->
+                    Optional.of("turn off a volume's delete protection");
+            default -> Optional.empty();
+        };
     }
 
     /** Returns the record of a volume's deletion, if it can be undeleted. */

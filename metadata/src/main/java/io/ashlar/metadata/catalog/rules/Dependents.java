@@ -72,23 +72,24 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
      * deleted volume cannot be changed.
      */
     public static String classRemedy(TablesView tables, VolumeRow volume) {
-        if (volume.recoverable()) {
-            return "the volume is deleted, and kept for the undelete period; add a device of that class, or remove the volume with '%s'"
-                    .formatted(DeletionRule.purgeCommand(tables, volume));
-        }
-        if (!volume.deleted()) {
+        if (volume.live()) {
             return "add a device of that class, or remove the requirement with 'ashlar volume set %s --device-class any'"
                     .formatted(volume.name());
         }
         Dependents dependents = of(tables, volume);
         List<String> commands = new ArrayList<>();
+        if (volume.recoverable()) {
+            commands.add(DeletionRule.purgeCommand(tables, volume));
+        }
         dependents.clones.forEach(clone ->
                 commands.add(
                         clone.recoverable()
                                 ? DeletionRule.purgeCommand(tables, clone)
                                 : "ashlar volume flatten " + clone.name()));
         dependents.snapshots.forEach(row -> commands.add(deletion(tables, row)));
-        return "the volume is deleted, and kept for its clones or snapshots; add a device of that class, or release the volume with "
+        return "the volume is deleted, and kept for "
+                + (volume.recoverable() ? "the undelete period" : "its clones or snapshots")
+                + "; add a device of that class, or release the volume with "
                 + quoted(commands.stream().distinct().toList());
     }
 

@@ -91,7 +91,7 @@ public final class SpaceRule {
         return new SpaceRule(tables, leader, Set.of());
     }
 
-    /** Whether a device has so little free space that scheduled snapshots are deleted. */
+    /** Whether a device has so little free space that recovery data may be deleted. */
     public static boolean nearlyFull(DeviceSpace space) {
         return space.freeBytes() < limits(space).nearlyFullBytes();
     }

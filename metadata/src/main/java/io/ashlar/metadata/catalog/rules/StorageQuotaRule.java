@@ -452,6 +452,6 @@ public final class StorageQuotaRule {
                                         detail,
                                         DeletionRule.page(tables, token.prefix(), "", 1).isEmpty()
                                                 ? ""
-                                                : "purge deleted volumes, or ")));
+                                                : "wait until deleted volumes expire, ask an administrator to purge them, or ")));
     }
 }

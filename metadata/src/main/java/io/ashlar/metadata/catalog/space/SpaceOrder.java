@@ -44,7 +44,8 @@ import java.util.stream.Collectors;
  *   <li>Disposable data is dropped: {@link #dropDisposable}.
  *   <li>The balancer and repairs move mirrors to devices with room. Meanwhile a device is not among
  *       the {@link #unrelieved}.
- *   <li>Data that a user may want for a recovery is deleted: {@link #deleteRecoveryData}.
+ *   <li>If the operator has allowed it, data that a user may want for a recovery is deleted: {@link
+ *       #deleteRecoveryData}.
  * </ol>
  *
  * <p>An instance is valid for one state of the tables and the reports.
@@ -259,14 +260,16 @@ public final class SpaceOrder {
      * #LASTING}. They must free at least half of the level, or the shortage would be back at once.
      */
     public Deletions deleteRecoveryData(DeviceRoom device) {
+        if (!DeletionRule.settings(tables).deleteSnapshotsForSpace()) {
+            return new Deletions(List.of(), Set.of());
+        }
         long level = device.limits().nearlyFullBytes();
-        boolean snapshots = DeletionRule.settings(tables).deleteSnapshotsForSpace();
         List<Expendable> going =
                 new RecoveryData(tables, leader)
                                 .freeing(
                                         device.id(),
                                         Math.max(level - device.freeBytes(), level / 2),
-                                        rank -> snapshots || rank == Rank.DELETED_VOLUME)
+                                        _ -> true)
                                 .stream()
                                 .limit(MAX_DELETIONS)
                                 .toList();

@@ -6,7 +6,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.VolumeReference;
@@ -30,22 +29,15 @@ public final class RecoverableVolumes {
         this.metadata = metadata;
     }
 
-    /**
-     * Reads the cluster's settings. A leader of an earlier version behaves as with the defaults.
-     */
+    /** Reads the cluster's settings. */
     public DeletionSettings settings() {
-        return Rejections.ifSupported(() ->
-                        metadata.ask(new Query.ShowDeletion(), Answer.Deletion.class).settings())
-                .orElse(DeletionSettings.DEFAULT);
+        return metadata.ask(new Query.ShowDeletion(), Answer.Deletion.class).settings();
     }
 
-    /** Reads one page. A leader of an earlier version keeps no volumes. */
+    /** Reads one page. */
     public Answer.DeletedVolumes page(String prefix, String after, int limit) {
-        return Rejections.ifSupported(() ->
-                        metadata.ask(
-                                new Query.ListDeletedVolumes(prefix, after, limit),
-                                Answer.DeletedVolumes.class))
-                .orElse(new Answer.DeletedVolumes(List.of(), ""));
+        return metadata.ask(
+                new Query.ListDeletedVolumes(prefix, after, limit), Answer.DeletedVolumes.class);
     }
 
     /** Lists those whose {@code NAME~ID} has this prefix. */

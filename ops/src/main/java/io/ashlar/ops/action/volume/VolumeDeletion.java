@@ -2,12 +2,12 @@ package io.ashlar.ops.action.volume;
 
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -68,27 +67,27 @@ public final class VolumeDeletion {
 
     /** Like {@link #run(DeleteVolume, Consumer)}, and can skip the undelete period. */
     public Answer.Done run(DeleteVolume command, boolean permanently, Consumer<String> warnings) {
-        Function<Command, Answer.Done> submit =
-                each -> Heartbeats.outwait(() -> Answers.expect(submit(each), Answer.Done.class));
         Optional<RewriteRow> restore = restoreOf(command.name());
-        Answer.Done done = permanently ? permanently(command, submit) : submit.apply(command);
+        Command deletion = permanently ? new Command.DeletePermanently(command) : command;
+        Answer.Done done =
+                Heartbeats.outwait(() -> Answers.expect(submit(deletion), Answer.Done.class));
         restore.ifPresent(row -> RestoreHolds.release(cluster, row.id(), row.source(), warnings));
         return done;
     }
 
     /**
      * Deletes a volume that an operation has created and no user has received. It is not kept for
-     * the undelete period.
+     * the undelete period, unless the operation runs with a token that may not purge.
      */
     public static void discard(MetadataRequests metadata, DeleteVolume command) {
-        permanently(command, each -> metadata.submit(each, Answer.Done.class));
-    }
-
-    /** A leader of an earlier version deletes every volume permanently. */
-    private static Answer.Done permanently(
-            DeleteVolume command, Function<Command, Answer.Done> submit) {
-        return Rejections.ifSupported(() -> submit.apply(new Command.DeletePermanently(command)))
-                .orElseGet(() -> submit.apply(command));
+        try {
+            metadata.submit(new Command.DeletePermanently(command), Answer.Done.class);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.DENIED) {
+                throw e;
+            }
+            metadata.submit(command, Answer.Done.class);
+        }
     }
 
     /** Whether a volume has delete protection. */

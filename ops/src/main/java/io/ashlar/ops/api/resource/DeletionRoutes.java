@@ -1,5 +1,6 @@
 package io.ashlar.ops.api.resource;
 
+import static io.ashlar.ops.api.route.Access.CHANGE_CLUSTER;
 import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
 import static io.ashlar.ops.api.route.Access.READ;
 
@@ -63,7 +64,7 @@ final class DeletionRoutes {
                                 "PUT /v1/volumes/{volume}/delete-protection",
                                 "setDeleteProtection",
                                 CHANGE_VOLUMES,
-                                "Turns a volume's delete protection on or off.")
+                                "Turns a volume's delete protection on or off. Only an administrator turns it off.")
                         .answers(
                                 200,
                                 DeleteProtection.class,
@@ -85,7 +86,7 @@ final class DeletionRoutes {
                 Route.of(
                                 "DELETE /v1/deleted-volumes/{id}",
                                 "purgeVolume",
-                                CHANGE_VOLUMES,
+                                CHANGE_CLUSTER,
                                 "Frees the space of a deleted volume, which can then no longer be undeleted.")
                         .performs(call ->
                                 call.cluster()

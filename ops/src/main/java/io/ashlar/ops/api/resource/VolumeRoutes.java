@@ -65,7 +65,9 @@ final class VolumeRoutes {
     private static final Parameter KEEP_SNAPSHOTS =
             Parameter.flag("keepSnapshots", "Keeps its snapshots, and its name reserved.");
     private static final Parameter PURGE =
-            Parameter.flag("purge", "Does not keep it for the undelete period.");
+            Parameter.flag(
+                    "purge",
+                    "Does not keep it for the undelete period. Only for an administrator.");
 
     record NewVolume(
             @TextForm(name = true) String name,

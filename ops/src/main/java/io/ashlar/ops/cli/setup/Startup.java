@@ -3,16 +3,13 @@ package io.ashlar.ops.cli.setup;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
-import io.ashlar.common.config.Period;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.server.ServerIdentity;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.raft.ListedPeers;
 import io.ashlar.metadata.raft.MetadataPeer;
@@ -41,10 +38,6 @@ public final class Startup {
 
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration TOKEN_VALIDITY = Duration.ofHours(1);
-    private static final DeletionSettings DELETION =
-            new DeletionSettings(
-                    Optional.of(Period.parse("1d")),
-                    DeletionSettings.DEFAULT.deleteSnapshotsForSpace());
 
     private interface Condition {
         boolean holds() throws IOException;
@@ -88,8 +81,7 @@ public final class Startup {
         Replacement replacement = new Replacement(machine, plan, cluster);
         if (!ServerIdentity.exists(machine.server())) {
             if (first) {
-                Answers.submitWhenReady(
-                        client, new Command.ConfigureDeletion(DELETION), Answer.Done.class);
+
                 Machines.publish(client, machine.tls());
             } else if (plan.kind() == MachinePlan.Kind.REPLACEMENT) {
                 replacement.takeOver();

@@ -349,6 +349,7 @@ class ClaimsTest {
 
     @Test
     void theSnapshotsOfTheClassAreDeletedWithTheClaim() {
+        makeDeletionsFinal();
         create("1", claim("1", "", SCHEDULES));
         long schedule = snapshotSchedules(volume("pvc-1")).getFirst().id();
         catalog.submit(new Command.SetSchedule(List.of("pvc-1"), Period.parse("1w"), 0, 4));
@@ -387,6 +388,10 @@ class ClaimsTest {
                         .toList());
     }
 
+    private void makeDeletionsFinal() {
+        catalog.submit(new Command.ConfigureDeletion(DeletionSettings.of(Optional.empty(), false)));
+    }
+
     private void take(String name, String snapshot) {
         catalog.takeSnapshot(name, snapshot);
         catalog.release(volume(name).id());
@@ -394,9 +399,7 @@ class ClaimsTest {
 
     @Test
     void anUndeletedVolumeHasTheSchedulesOfItsClass() {
-        catalog.submit(
-                new Command.ConfigureDeletion(
-                        new DeletionSettings(Optional.of(Period.parse("1d")), true)));
+
         create("1", claim("1", "", SCHEDULES));
         VolumeId id = volume("pvc-1").id();
         call("DeleteVolume", new OneVolume("pvc-1"));
@@ -408,6 +411,7 @@ class ClaimsTest {
 
     @Test
     void aScheduleThatASelectorOwnsDoesNotPreventTheDeletion() {
+        makeDeletionsFinal();
         create("1", claim("1", "", SCHEDULES));
         failing = commands.size();
         refusal = ErrorCode.CONFLICT;

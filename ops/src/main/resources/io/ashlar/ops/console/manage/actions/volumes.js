@@ -139,7 +139,7 @@ export function remove(volumes, go) {
   return {
     label: 'Delete',
     title: `Delete ${names}`,
-    note: `All data of ${sized.join(', ')} will be lost, after the undelete period if the cluster has one. Clones and backups stay.`,
+    note: `All data of ${sized.join(', ')} will be lost when the undelete period ends, by default after a day. Clones and backups stay.`,
     confirm: names,
     fields: [{ name: 'snapshots', label: 'Also delete all snapshots', type: 'checkbox' }],
     steps: ({ snapshots }) => volumes.map((volume) => ({
@@ -155,6 +155,7 @@ export function remove(volumes, go) {
 
 export const protect = ({ name, deleteProtection: isOn }) => ({
   label: isOn ? 'Unprotect' : 'Protect',
+  role: isOn ? 'admin' : 'volumes',
   title: `${isOn ? 'Unprotect' : 'Protect'} ${name}`,
   note: isOn ? 'It can then be deleted again.' : 'Every deletion of it is then refused.',
   steps: () => [{ method: 'PUT', target: path`volumes/${name}/delete-protection`, body: { enabled: !isOn }, command: ['volume', isOn ? 'unprotect' : 'protect', name] }],
@@ -173,6 +174,7 @@ export const undelete = (volume) => ({
 
 export const purge = ({ name, id }) => ({
   label: 'Purge',
+  role: 'admin',
   title: `Purge ${name}~${id}`,
   note: 'All its data will be lost now.',
   confirm: name,
