@@ -107,13 +107,35 @@ class SourcesTest {
 
     @Test
     void theSpaceIsReservedUntilTheCopyHasPassedItOrTheVolumeIsDeleted() {
+        cluster.keepDeletedVolumes(PairCluster.HOURLY);
         assertEquals(List.of(WORK, WORK), reserved());
         report(true, "", WORK / 4);
         assertEquals(List.of(3 * WORK / 4, 3 * WORK / 4), reserved());
 
         cluster.accepted(new Command.DeleteVolume("db", false));
         assertEquals(List.of(), reserved());
+        cluster.accepted(new Command.PurgeVolume(cluster.db, 0, ""));
         assertEquals(State.ENDED, status().state());
+    }
+
+    @Test
+    void theCopyOfADeletedVolumePausesUntilAnUndeleteFindsRoom() {
+        cluster.keepDeletedVolumes(PairCluster.HOURLY);
+        Query.ListSources all = new Query.ListSources(Optional.empty());
+        Command undelete = new Command.UndeleteVolume(cluster.db, "");
+        cluster.accepted(new Command.DeleteVolume("db", false));
+        assertEquals(List.of(), SourceRule.list(cluster.tables, all).sources());
+        assertEquals(Optional.empty(), condition().fault(VolumeFault.Kind.NO_SOURCE));
+
+        cluster.storage.leaveFree(PairStorage.CAPACITY / 10 + WORK / 2);
+        cluster.report();
+        assertEquals(ErrorCode.NO_SPACE, refusal(undelete).code());
+
+        cluster.storage.leaveFree(PairStorage.CAPACITY / 10 + 2 * WORK);
+        cluster.report();
+        cluster.accepted(undelete);
+        assertEquals(List.of(status()), SourceRule.list(cluster.tables, all).sources());
+        assertEquals(List.of(WORK, WORK), reserved());
     }
 
     @Test

@@ -15,6 +15,9 @@ final class ExternalSources {
 
     /** Ashlar cannot tell which failures a source would survive, so the result has no margin. */
     static Dependency of(TablesView tables, VolumeRow volume) {
+        if (SourceRule.isPaused(tables, volume.id())) {
+            return Dependency.NONE;
+        }
         Optional<SourceRow> row = SourceRule.of(tables, volume.id());
         if (row.isEmpty()) {
             return fault(VolumeFault.Kind.NO_SOURCE, "the tables do not record it");

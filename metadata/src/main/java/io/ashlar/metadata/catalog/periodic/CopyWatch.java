@@ -99,7 +99,7 @@ public final class CopyWatch {
      */
     private void followSources(TablesView tables, long now) {
         Map<VolumeId, Long> before = sourcePositions;
-        List<SourceRow> sources = SourceRule.needed(tables);
+        List<SourceRow> sources = SourceRule.active(tables);
         sourcePositions =
                 sources.stream()
                         .collect(
@@ -121,7 +121,7 @@ public final class CopyWatch {
     /** Returns the volumes whose copies wait for a reason that has its own warning. */
     private static Set<VolumeId> blocked(TablesView tables, Observed observed) {
         Set<VolumeId> blocked = new HashSet<>();
-        SourceRule.needed(tables).stream()
+        SourceRule.active(tables).stream()
                 .filter(row -> SourceRule.state(tables, row) != SourceStatus.State.COPYING)
                 .forEach(row -> blocked.add(row.volume()));
         for (ServerReport report : observed.reports().values()) {
@@ -149,6 +149,7 @@ public final class CopyWatch {
                             copies.add(new StalledCopy(row.volume(), Optional.of(mirror))));
         }
         if (row.index() == 0
+                && !SourceRule.isPaused(tables, row.volume())
                 && FlattenRule.mustCopy(tables, tables.volumes().require(row.volume()))) {
             copies.add(new StalledCopy(row.volume(), Optional.empty()));
         }

@@ -71,7 +71,7 @@ public final class RewriteRule {
         for (RewriteRow row : tables.rewrites().rows()) {
             reserve(tables, row.volume(), row.progress()::reservation, reservations);
         }
-        for (SourceRow row : SourceRule.needed(tables)) {
+        for (SourceRow row : SourceRule.active(tables)) {
             reserve(tables, row.volume(), row::reservation, reservations);
         }
         tables.table(Schema.REPLICA_SPACE)
@@ -111,6 +111,7 @@ public final class RewriteRule {
                 .map(row -> row.progress().reservation(extent.index()).remainingBytes())
                 .or(() ->
                         SourceRule.of(tables, extent.volume())
+                                .filter(row -> !SourceRule.isPaused(tables, row.volume()))
                                 .map(row -> row.reservation(extent.index()).remainingBytes()))
                 .or(() ->
                         tables.table(Schema.REPLICA_SPACE)

@@ -25,11 +25,22 @@ public final class SourceRule {
         return tables.table(Schema.SOURCES).get(volume).filter(row -> isNeeded(tables, row));
     }
 
-    /** Returns the sources from which volumes still read. */
-    public static List<SourceRow> needed(TablesView tables) {
+    /** Returns the sources that are being copied, or wait for a runner. */
+    public static List<SourceRow> active(TablesView tables) {
         return tables.table(Schema.SOURCES).rows().stream()
-                .filter(row -> isNeeded(tables, row))
+                .filter(row -> isNeeded(tables, row) && !isPaused(tables, row.volume()))
                 .toList();
+    }
+
+    /**
+     * Whether a volume with a source is deleted, and can be undeleted. Until then no runner serves
+     * the source, and no space is reserved for it.
+     */
+    public static boolean isPaused(TablesView tables, VolumeId volume) {
+        return tables.volumes()
+                .get(volume)
+                .filter(row -> row.recoverable() && row.hasSource())
+                .isPresent();
     }
 
     /** Whether the source's volume exists, and has neither copied nor abandoned it. */
@@ -71,12 +82,16 @@ public final class SourceRule {
         return row.progress().connected() ? State.COPYING : State.WAITING;
     }
 
-    /** Answers a query. */
+    /**
+     * Answers a query. The list of all sources omits the paused ones, which stops their runners.
+     */
     public static Answer.Sources list(TablesView tables, Query.ListSources q) {
         return new Answer.Sources(
                 q.volume()
                         .map(id -> tables.table(Schema.SOURCES).get(id).stream())
-                        .orElseGet(() -> tables.table(Schema.SOURCES).rows().stream())
+                        .orElseGet(() ->
+                                tables.table(Schema.SOURCES).rows().stream()
+                                        .filter(row -> !isPaused(tables, row.volume())))
                         .map(row -> status(tables, row))
                         .toList());
     }
