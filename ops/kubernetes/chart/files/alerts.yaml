@@ -240,8 +240,8 @@ groups:
     for: 15m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $value }} devices will be full within a week, at their recent rate"
-      description: Add devices, or trim or delete volumes or snapshots.
+      summary: "{{ $value }} devices are 85 % full, or will be full within a week"
+      description: Add devices, trim volumes, delete snapshots, or delete and purge volumes.
       command: ashlar status
   - alert: AshlarNoSpareCapacity
     expr: max(ashlar_cluster_problems{kind="no-spare-capacity"}) > 0

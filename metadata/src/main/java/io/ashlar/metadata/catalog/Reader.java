@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -67,6 +68,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -254,7 +256,9 @@ public final class Reader {
 
     /** Returns the problems of servers and schedules. */
     public static List<Problem> problems(TablesView tables, Observed observed) {
-        return new Problems(tables, observed.view()).ofServersAndSchedules();
+        return new Problems(tables, observed.view())
+                .ofServersAndSchedules(
+                        device -> LargestUsers.describe(tables, observed.view(), device));
     }
 
     private static Answer news(TablesView tables, Query.ReadNews q) {
@@ -294,6 +298,8 @@ public final class Reader {
         List<ServerRow> servers = tables.servers().rows();
         Problems problems = new Problems(tables, group.view());
         HealthStatus found = HealthStatus.of(tables, group, peersDown.get());
+        Function<DeviceId, String> users =
+                device -> LargestUsers.describe(tables, group.view(), device);
         return new Answer.Status(
                 cluster.get(),
                 group.peers(),
@@ -307,12 +313,8 @@ public final class Reader {
                 tables.cluster().settings(),
                 found.health().degraded().size(),
                 Stream.concat(
-                                problems.ofServersAndSchedules().stream(),
-                                found
-                                        .health()
-                                        .problems(device ->
-                                                LargestUsers.describe(tables, group.view(), device))
-                                        .stream())
+                                problems.ofServersAndSchedules(users).stream(),
+                                found.health().problems(users).stream())
                         .toList());
     }
 }

@@ -19,9 +19,9 @@ public record SpaceLimits(long usableBytes) {
 
     private static final long MAX_NEARLY_FULL = 16L << 30;
 
-    /** Returns the free space below which {@code ashlar doctor} warns. */
+    /** Returns the free space below which {@code ashlar status} warns. */
     public long lowBytes() {
-        return usableBytes / 10;
+        return usableBytes * 15 / 100;
     }
 
     /**
@@ -37,7 +37,7 @@ public record SpaceLimits(long usableBytes) {
         return Math.max(MIN_HEADROOM, Math.min(usableBytes, LARGEST_SCALE) / 16);
     }
 
-    /** Returns the free space below which scheduled snapshots are deleted. */
+    /** Returns the free space below which recovery data is deleted, if the operator allows it. */
     public long nearlyFullBytes() {
         return Math.min(MAX_NEARLY_FULL, usableBytes / 32);
     }

@@ -1,15 +1,12 @@
 package io.ashlar.ops.doctor;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Remedy.Action;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.Warning;
 import java.util.ArrayList;
@@ -20,12 +17,9 @@ import java.util.function.Predicate;
 /** Checks the devices, versions and ports of the cluster's servers from this machine. */
 public final class ClusterCheck {
 
-    private final Answer.Servers cluster;
     private final List<Warning> found = new ArrayList<>();
 
-    private ClusterCheck(Answer.Servers cluster) {
-        this.cluster = cluster;
-    }
+    private ClusterCheck() {}
 
     /**
      * Checks all servers.
@@ -39,7 +33,7 @@ public final class ClusterCheck {
     /** Checks all servers, and compares their versions with those of the metadata peers. */
     public static List<Warning> of(
             Answer.Servers cluster, ClusterVersions versions, Predicate<HostPort> listens) {
-        ClusterCheck check = new ClusterCheck(cluster);
+        ClusterCheck check = new ClusterCheck();
         cluster.devices().forEach(check::device);
         cluster.servers().forEach(server -> check.ports(server, listens));
         cluster.problems()
@@ -61,29 +55,6 @@ public final class ClusterCheck {
                                             Action.REMOVE_DEVICE.on(
                                                     device.server(), device.path()))));
         }
-        for (ServerReport report : cluster.reports().values()) {
-            for (ServerReport.DeviceSpace space : report.devices()) {
-                if (space.device().equals(device.id())
-                        && space.freeBytes() < new SpaceLimits(space.usableBytes()).lowBytes()) {
-                    found.add(
-                            new Warning(
-                                    "disk",
-                                    name,
-                                    "device %s has only %s free of %s usable: %s"
-                                            .formatted(
-                                                    name,
-                                                    new ByteSize(space.freeBytes()),
-                                                    new ByteSize(space.usableBytes()),
-                                                    remedy(report, device))));
-                }
-            }
-        }
-    }
-
-    private static String remedy(ServerReport report, DeviceRow device) {
-        return report.load().demand().fileSystemFull().contains(device.id())
-                ? "remove other files from its file system, or enlarge that"
-                : "add a device or server, or trim and delete volumes";
     }
 
     private void ports(ServerRow server, Predicate<HostPort> listens) {

@@ -178,4 +178,17 @@ class WarningsCliTest extends CommandRunner {
 
         assertEquals(List.of(), kinds());
     }
+
+    @Test
+    void aDeviceThatIsLowOnSpaceWarnsWithoutAKnownRate() {
+        heartbeat(150 * GIB, List.of());
+        assertEquals(List.of(), kinds());
+
+        heartbeat(149 * GIB, List.of());
+
+        assertEquals(List.of("device-filling"), kinds());
+        String message = problems().getFirst().message();
+        assertTrue(
+                message.matches(".*only 149GiB free.*at least 1GiB.*its largest users.*"), message);
+    }
 }

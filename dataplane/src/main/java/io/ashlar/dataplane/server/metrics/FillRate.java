@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates how fast clients fill one device, from hourly samples of its live data. Log cleaning
- * does not change the live data. Time in which a resync or a move copies to the device is left out.
+ * Estimates how fast clients fill one device, from a sample of its live data each minute. Log
+ * cleaning does not change the live data. Time in which a resync or a move copies to the device is
+ * left out.
  *
  * <p>A window consists of five equal parts, and its rate is their median. One burst or deletion
  * changes at most two parts, unless it lasts longer than one. The parts of the longest window are
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class FillRate {
 
     private static final int PARTS = 5;
-    private static final List<Integer> PART_HOURS = List.of(24, 6, 1);
-    private static final int MAX_SAMPLES = PARTS * PART_HOURS.getFirst() + 1;
-    private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final List<Integer> PART_MINUTES = List.of(24 * 60, 6 * 60, 60, 1);
+    private static final int MAX_SAMPLES = PARTS * PART_MINUTES.getFirst() + 1;
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** A copy shows in the live data at most this much later. */
     private static final long COPY_LAG_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -33,7 +34,7 @@ final class FillRate {
 
     private record Poll(long at, long liveBytes, long copiedPages) {}
 
-    /** The value of {@link #grownBytes} at each full hour of counted time, oldest first. */
+    /** The value of {@link #grownBytes} at each full minute of counted time, oldest first. */
     private final List<Long> samples = new ArrayList<>(List.of(0L));
 
     private @Nullable Poll last;
@@ -50,8 +51,8 @@ final class FillRate {
         } else if (last.at - countsFrom >= 0) {
             grownBytes += liveBytes - last.liveBytes;
             for (countedNanos += now - last.at;
-                    countedNanos >= HOUR_NANOS;
-                    countedNanos -= HOUR_NANOS) {
+                    countedNanos >= MINUTE_NANOS;
+                    countedNanos -= MINUTE_NANOS) {
                 samples.add(grownBytes);
             }
             samples.subList(0, Math.max(0, samples.size() - MAX_SAMPLES)).clear();
@@ -61,26 +62,28 @@ final class FillRate {
 
     /**
      * Returns the rate of the longest window, or a higher rate of a shorter one if that soon uses
-     * the free space. It is empty until the shortest window is complete, and never negative.
+     * the free space. The window of minutes counts only in the second way, so the rate is usually
+     * empty for five hours. It is never negative.
      */
     synchronized OptionalLong bytesPerDay(long freeBytes) {
         OptionalLong rate = OptionalLong.empty();
-        for (int hours : PART_HOURS) {
-            if (samples.size() > PARTS * hours) {
-                long perPart = Math.max(0, median(hours));
-                if (rate.isEmpty() || perPart * PARTS * MAX_EXTRAPOLATION > freeBytes) {
-                    rate = OptionalLong.of(Math.max(rate.orElse(0), perPart * 24 / hours));
+        for (int minutes : PART_MINUTES) {
+            if (samples.size() > PARTS * minutes) {
+                long perPart = Math.max(0, median(minutes));
+                if ((rate.isEmpty() && minutes > 1)
+                        || perPart * PARTS * MAX_EXTRAPOLATION > freeBytes) {
+                    rate = OptionalLong.of(Math.max(rate.orElse(0), perPart * (24 * 60 / minutes)));
                 }
             }
         }
         return rate;
     }
 
-    private long median(int hours) {
+    private long median(int minutes) {
         long[] parts = new long[PARTS];
         for (int i = 0; i < PARTS; i++) {
-            int end = samples.size() - 1 - i * hours;
-            parts[i] = samples.get(end) - samples.get(end - hours);
+            int end = samples.size() - 1 - i * minutes;
+            parts[i] = samples.get(end) - samples.get(end - minutes);
         }
         Arrays.sort(parts);
         return parts[PARTS / 2];

@@ -83,6 +83,17 @@ class FillRateTest {
     }
 
     @Test
+    void aFastFillCountsAfterFiveMinutesIfItSoonFillsTheDevice() {
+        for (int minute = 0; minute < 5; minute++) {
+            now += TimeUnit.MINUTES.toNanos(1);
+            live += 10 * GIB;
+            rate.add(now, live, copied);
+        }
+        assertGibPerDay(10 * 24 * 60, 150 * GIB);
+        assertEquals(OptionalLong.empty(), rate.bytesPerDay(1000 * GIB));
+    }
+
+    @Test
     void shrinkingIsNoGrowth() {
         run(6, -1, false);
         assertGibPerDay(0, GIB);

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Finds and describes the conditions that need an operator's attention. */
@@ -103,8 +104,10 @@ public final class Problems {
     /**
      * Describes the problems of servers, blocked copies, and scheduled snapshots and backups that
      * failed or are overdue.
+     *
+     * @param users names what takes the space of a device
      */
-    public List<Problem> ofServersAndSchedules() {
+    public List<Problem> ofServersAndSchedules(Function<DeviceId, String> users) {
         List<Problem> problems = ofServers();
         problems.addAll(ImpairmentProblems.find(leader.impairments()));
         tables.devices().rows().stream()
@@ -135,7 +138,7 @@ public final class Problems {
         problems.addAll(CertificateProblems.find(tables, leader));
         problems.addAll(TokenExpiry.find(tables, leader.clockMillis()));
         problems.addAll(ReceiverProblems.find(tables));
-        problems.addAll(FillingDevices.find(tables, leader));
+        problems.addAll(FillingDevices.find(tables, leader, users));
         problems.addAll(SpareCapacity.find(tables, leader));
         problems.addAll(GroupRedundancy.find(tables, leader));
         problems.addAll(new HostHealth(tables, leader).problems());

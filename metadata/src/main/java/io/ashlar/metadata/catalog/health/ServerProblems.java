@@ -53,7 +53,7 @@ final class ServerProblems {
     private static Problem full(DeviceRow device, String users) {
         return ProblemKind.DEVICE_FULL.of(
                 device.server() + ":" + device.path(),
-                "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: add a device, or trim or delete volumes or snapshots%s"
+                "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: add a device, trim volumes, delete snapshots, or delete and purge volumes%s"
                         .formatted(device.path(), device.server(), users));
     }
 
