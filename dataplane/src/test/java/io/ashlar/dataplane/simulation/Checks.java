@@ -90,6 +90,7 @@ final class Checks implements Checker {
                         new ClientsAreDetached(),
                         new OnePathIsOptimized(world),
                         new MirrorsIdentical(world),
+                        new SnapshotsAreKept(world),
                         new SnapshotsAreConsistent(world));
         for (Event event : Event.values()) {
             listeners.put(

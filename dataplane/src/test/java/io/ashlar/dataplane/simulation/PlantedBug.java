@@ -140,6 +140,8 @@ enum PlantedBug {
     LOST_COPIED_AS_HOLE("P10: a lost version is copied as a hole", DamageBugs.LostAsHole::new),
     OLD_VERSIONS_NOT_REPAIRED("P10: the scrub repairs no old version", DamageBugs.NotScrubbed::new),
     REPAIR_OVERTAKEN("H16: repaired versions leave the ordered stream", DamageBugs.LateRepair::new),
+    SNAPSHOT_DELETED_FOR_SPACE(
+            "a full device costs a snapshot unasked", SnapshotBugs.DeletedForSpace::new),
     FIRST_CHANGE_NOT_SYNCED(
             "H41: a write to an idle extent leaves no durable trace",
             LossBugs.FirstChangeNotSynced::new),

@@ -16,12 +16,15 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -205,5 +208,15 @@ final class SnapshotBugs {
 
     private static FromMirror with(FromMirror message, MirrorReply reply) {
         return new FromMirror(message.mirror(), message.epoch(), message.conn(), reply);
+    }
+
+    /** Deletion for space is on, although the operator has not asked for it. */
+    static final class DeletedForSpace implements BugInjector {
+        @Override
+        public Answer decides(Catalog catalog, Command command) {
+            catalog.submit(
+                    new Command.ConfigureDeletion(DeletionSettings.of(Optional.empty(), true)));
+            return catalog.submit(command);
+        }
     }
 }

@@ -1,12 +1,16 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.common.config.Period;
+import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -17,10 +21,12 @@ import java.util.UUID;
 final class Snapshotter {
 
     private static final long SALT = 0x534e4150L;
+    private static final Period HOURLY = Period.parse("1h");
 
     private final World world;
     private final SeededRandom rng;
     private final Map<String, Long> askedAt = new HashMap<>();
+    private final Set<SnapshotId> deleted = new HashSet<>();
     private int made;
     private boolean over;
 
@@ -30,9 +36,18 @@ final class Snapshotter {
     }
 
     void begin() {
-        if (rng.oneIn(2) || VersionDamage.happensIn(world.seed())) {
+        if (rng.oneIn(2) || usesSchedules() || VersionDamage.happensIn(world.seed())) {
             later();
         }
+    }
+
+    /** Whether the snapshots of this run are taken by schedules, which keep all of them. */
+    boolean usesSchedules() {
+        return Math.floorMod(world.seed(), 19) == 16;
+    }
+
+    boolean hasDeleted(SnapshotRow row) {
+        return deleted.contains(row.id());
     }
 
     /** Stops taking snapshots. */
@@ -56,6 +71,8 @@ final class Snapshotter {
         if (!world.metadata().isDown()) {
             if (rng.oneIn(4)) {
                 deleteOne();
+            } else if (usesSchedules()) {
+                runSchedule();
             } else {
                 take();
             }
@@ -75,17 +92,34 @@ final class Snapshotter {
         submit(new Command.PlanSnapshots(new UUID(0x5A, made), wanted, made, together));
     }
 
+    private void runSchedule() {
+        List<String> volume = List.of(rng.pick(world.volumes()).name());
+        long millis = ++made * HOURLY.seconds() * 1000;
+        long tick = world.history().tick();
+        if (submit(new Command.SetSchedule(volume, HOURLY, 0, 200))
+                instanceof Answer.Schedules set) {
+            submit(new Command.FireSchedule(set.schedules().getFirst().id(), millis, millis));
+            world.metadata()
+                    .tables()
+                    .snapshots()
+                    .rows()
+                    .forEach(row -> askedAt.putIfAbsent(row.name(), tick));
+        }
+    }
+
     private void deleteOne() {
         List<SnapshotRow> rows = new ArrayList<>();
         world.metadata().tables().snapshots().rows().forEach(rows::add);
         if (!rows.isEmpty()) {
             SnapshotRow row = rng.pick(rows);
+            deleted.add(row.id());
             submit(new Command.DeleteSnapshot(world.volume(row.volume()).name(), row.name()));
         }
     }
 
-    private void submit(Command command) {
+    private Answer submit(Command command) {
         Answer answer = world.metadata().catalog().submit(command);
         world.trace().add("operator", command + ": " + answer);
+        return answer;
     }
 }
