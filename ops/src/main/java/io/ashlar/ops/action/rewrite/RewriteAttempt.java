@@ -19,12 +19,10 @@ import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * One attempt at a rewrite, as the mapping tables record it. It sends heartbeats until it is
- * closed. While the cluster runs an earlier version, nothing can be recorded, and the steps that
- * need the tables do nothing. Thread-safe.
+ * closed. Thread-safe.
  */
 final class RewriteAttempt implements AutoCloseable {
 
@@ -34,7 +32,7 @@ final class RewriteAttempt implements AutoCloseable {
     private final VolumeRow volume;
     private final RewriteRow row;
     private final long publication;
-    private final Optional<Heartbeats> heartbeats;
+    private final Heartbeats heartbeats;
 
     /**
      * The state that the group has accepted. Reports are sent under this object's lock, so that
@@ -55,10 +53,7 @@ final class RewriteAttempt implements AutoCloseable {
         this.accepted = row.progress();
         this.checkpoint = accepted.checkpoint();
         this.written = new ExtentBytes(volume, accepted.written());
-        this.heartbeats =
-                publication == 0
-                        ? Optional.empty()
-                        : Optional.of(new Heartbeats(cluster, this::report));
+        this.heartbeats = new Heartbeats(cluster, this::report);
     }
 
     /**
@@ -69,11 +64,7 @@ final class RewriteAttempt implements AutoCloseable {
      * @param takeOver whether to take over from an attempt that still runs
      */
     static RewriteAttempt start(
-            ClusterAccess cluster,
-            VolumeRow volume,
-            RewriteRow wanted,
-            boolean takeOver,
-            Consumer<String> warnings) {
+            ClusterAccess cluster, VolumeRow volume, RewriteRow wanted, boolean takeOver) {
         long changes = volume.publications().changes();
         Command command = new Command.StartRewrite(wanted, changes, takeOver);
         RewriteRow row;
@@ -85,14 +76,16 @@ final class RewriteAttempt implements AutoCloseable {
                             .rows()
                             .getFirst();
         } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION || RewriteRow.describe(volume).isPresent()) {
-                throw e;
-            }
-            warnings.accept(
-                    "the %s cannot be recorded (%s): make sure that nothing uses, snapshots or backs up volume '%s' until it has ended"
-                            .formatted(
-                                    wanted.source().kind().word(), e.getMessage(), volume.name()));
-            return new RewriteAttempt(cluster, volume, wanted, 0);
+            throw e.code() != ErrorCode.WRONG_VERSION
+                    ? e
+                    : new StorageException(
+                            e.code(),
+                            "the %s of volume '%s' has not begun, because it cannot be recorded (%s): start or upgrade them, and try again"
+                                    .formatted(
+                                            wanted.source().kind().word(),
+                                            volume.name(),
+                                            e.getMessage()),
+                            e);
         }
         // The volume may have grown before the start. From now on it cannot.
         VolumeRow now =
@@ -112,15 +105,9 @@ final class RewriteAttempt implements AutoCloseable {
         return row;
     }
 
-    boolean recorded() {
-        return publication != 0;
-    }
-
     /** The export name under which only this attempt can attach the volume. */
     String exportName() {
-        return recorded()
-                ? new PublishedName(volume.name(), publication).toString()
-                : volume.name();
+        return new PublishedName(volume.name(), publication).toString();
     }
 
     /** The bytes that are stored and that no snapshot shares. Heartbeats report them. */
@@ -194,11 +181,9 @@ final class RewriteAttempt implements AutoCloseable {
 
     private RewriteProgress send(
             MetadataRequests metadata, RewriteProgress next, List<Long> required) {
-        if (recorded()) {
-            metadata.submit(
-                    new Command.UpdateRewrite(volume.id(), row.attempt(), next, required),
-                    Answer.Done.class);
-        }
+        metadata.submit(
+                new Command.UpdateRewrite(volume.id(), row.attempt(), next, required),
+                Answer.Done.class);
         accepted = next;
         return next;
     }
@@ -228,17 +213,15 @@ final class RewriteAttempt implements AutoCloseable {
 
     /** Ends the rewrite. The caller must have flushed its writes. */
     void end(RewriteRow.End end) {
-        if (recorded()) {
-            Answers.retryWhileUnavailable(() ->
-                    cluster.submit(
-                            new Command.EndRewrite(volume.id(), row.attempt(), end),
-                            Answer.Done.class));
-        }
+        Answers.retryWhileUnavailable(() ->
+                cluster.submit(
+                        new Command.EndRewrite(volume.id(), row.attempt(), end),
+                        Answer.Done.class));
         close();
     }
 
     @Override
     public void close() {
-        heartbeats.ifPresent(Heartbeats::close);
+        heartbeats.close();
     }
 }

@@ -142,7 +142,7 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
 
     /** Gives the servers time to learn of the reservation, unless they have had it. */
     synchronized void awaitReservation() {
-        if (attempt.recorded() && !reservationKnown) {
+        if (!reservationKnown) {
             LockSupport.parkNanos(RESERVATION_DELAY.toNanos());
             reservationKnown = true;
         }

@@ -7,7 +7,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteProgress.Phase;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
@@ -134,8 +133,7 @@ public final class VolumeRewrite {
      * ended one.
      */
     public boolean hasEnded(UUID requestOrAttempt) {
-        return Rejections.ifSupported(() -> list(Optional.of(requestOrAttempt)).finished())
-                .orElse(false);
+        return list(Optional.of(requestOrAttempt)).finished();
     }
 
     /**
@@ -194,12 +192,10 @@ public final class VolumeRewrite {
      * continued or finished it.
      */
     public boolean wasTakenOver() {
-        return Rejections.ifSupported(() -> list(Optional.empty()).rows())
-                .map(rows ->
-                        rows.isEmpty()
-                                ? recorded
-                                : !Optional.of(rows.getFirst().attempt()).equals(lastAttempt))
-                .orElse(false);
+        List<RewriteRow> rows = list(Optional.empty()).rows();
+        return rows.isEmpty()
+                ? recorded
+                : !Optional.of(rows.getFirst().attempt()).equals(lastAttempt);
     }
 
     /**
@@ -254,9 +250,8 @@ public final class VolumeRewrite {
         }
         lastAttempt = Optional.of(wanted.attempt());
         Result result;
-        try (RewriteAttempt attempt =
-                RewriteAttempt.start(cluster, view.volume(), wanted, force, warnings)) {
-            recorded = attempt.recorded();
+        try (RewriteAttempt attempt = RewriteAttempt.start(cluster, view.volume(), wanted, force)) {
+            recorded = true;
             earlier.filter(row -> !row.id().equals(request.id()))
                     .ifPresent(
                             row -> RestoreHolds.release(cluster, row.id(), row.source(), warnings));
@@ -272,14 +267,15 @@ public final class VolumeRewrite {
     private Result write(RewriteAttempt attempt, RewriteContent content, Undo wanted) {
         RewriteRow row = attempt.row();
         boolean mixed = row.progress().mixed();
-        Optional<SnapshotName> kept = Optional.empty();
+
         try (IfEnded _ = stopOnShutdown(attempt);
                 RewriteTarget target = new RewriteTarget(exports, attempt)) {
             Undo undo =
                     mixed || row.progress().undo() == Undo.DELETION
                             ? row.progress().undo()
                             : keepPrevious(target, row, wanted);
-            kept = Optional.of(previous(row)).filter(_ -> undo == Undo.SNAPSHOT);
+            Optional<SnapshotName> kept =
+                    Optional.of(previous(row)).filter(_ -> undo == Undo.SNAPSHOT);
             Optional<SnapshotSource> previous =
                     kept.map(snapshot -> exports.source(snapshot.toString()));
             cluster.checkNotCancelled();
@@ -305,7 +301,7 @@ public final class VolumeRewrite {
             attempt.end(End.FINISHED);
             return new Result(bytes, kept);
         } catch (RuntimeException | OutOfMemoryError e) {
-            throw mixed ? interrupted(attempt, e, kept) : unchanged(attempt, e);
+            throw mixed ? interrupted(attempt, e) : unchanged(attempt, e);
         }
     }
 
@@ -382,7 +378,7 @@ public final class VolumeRewrite {
                 bytes = row.progress().mixed() ? writeBack(attempt, skipped) : 0;
                 attempt.end(End.UNDONE);
             } catch (RuntimeException | OutOfMemoryError e) {
-                throw interrupted(attempt, e, Optional.empty());
+                throw interrupted(attempt, e);
             }
             RestoreHolds.release(cluster, row.id(), row.source(), warnings);
             if (!options.keepsSnapshot() && skipped.ranges().isEmpty()) {
@@ -455,7 +451,7 @@ public final class VolumeRewrite {
                         row.progress().undo(),
                         attemptIds.get(),
                         Heartbeats.owner());
-        return RewriteAttempt.start(cluster, view.volume(), wanted, force, warnings);
+        return RewriteAttempt.start(cluster, view.volume(), wanted, force);
     }
 
     /** Returns the error for a volume without a rewrite. */
@@ -469,13 +465,13 @@ public final class VolumeRewrite {
     private StorageException unchanged(RewriteAttempt attempt, Throwable cause) {
         RewriteRow row = attempt.row();
         if (row.progress().undo() == Undo.DELETION) {
-            return interrupted(attempt, cause, Optional.empty());
+            return interrupted(attempt, cause);
         }
         try {
             attempt.end(End.UNDONE);
         } catch (StorageException e) {
             cause.addSuppressed(e);
-            return interrupted(attempt, cause, Optional.empty());
+            return interrupted(attempt, cause);
         }
         deletePreviousOrWarn(row);
         awaitAttachable();
@@ -494,8 +490,7 @@ public final class VolumeRewrite {
     }
 
     /** Stops an attempt whose rewrite stays recorded, and returns its error. */
-    private StorageException interrupted(
-            RewriteAttempt attempt, Throwable cause, Optional<SnapshotName> kept) {
+    private StorageException interrupted(RewriteAttempt attempt, Throwable cause) {
         RewriteRow row = attempt.row();
         Optional<StorageException> fenced = attempt.stop(PartialFailure.reason(cause));
         if (fenced.isPresent()) {
@@ -507,17 +502,10 @@ public final class VolumeRewrite {
                     ? PartialFailure.failure(cause, RewriteSpace.remedy(row, attempt.volume()))
                     : PartialFailure.of(cause);
         }
-        String remedy =
-                attempt.recorded()
-                        ? "run 'ashlar rewrite finish %s' to try again, or 'ashlar rewrite undo %s' to go back"
-                                .formatted(name, name)
-                        : "try again"
-                                + kept.map(snapshot -> ", or revert to '" + snapshot + "'")
-                                        .orElse("");
         return PartialFailure.failure(
                 cause,
-                "the %s of volume '%s' is only partly done: %s"
-                        .formatted(row.source().kind().word(), name, remedy));
+                "the %1$s of volume '%2$s' is only partly done: run 'ashlar rewrite finish %2$s' to try again, or 'ashlar rewrite undo %2$s' to go back"
+                        .formatted(row.source().kind().word(), name));
     }
 
     private SnapshotName previous(RewriteRow row) {

@@ -36,7 +36,6 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -141,7 +140,7 @@ class RewriteTargetTest {
                         RewriteProgress.Undo.NONE,
                         id,
                         "a test");
-        return RewriteAttempt.start(cluster, view.volume(), row, false, Assertions::fail);
+        return RewriteAttempt.start(cluster, view.volume(), row, false);
     }
 
     private static Changed block(long offset, boolean data) {
