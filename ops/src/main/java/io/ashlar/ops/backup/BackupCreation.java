@@ -212,6 +212,7 @@ final class BackupCreation {
                         source.labels(),
                         source.owner().word(),
                         source.settings().orElse(null),
+                        source.schedule().orElse(null),
                         snapshot.group().map(group -> group.first().value()).orElse(0L),
                         snapshot.group().map(SnapshotGroup::size).orElse(1)));
     }

@@ -9,13 +9,21 @@ import java.util.Optional;
 /**
  * What a new backup records that its volume's row does not contain.
  *
+ * @param schedule empty for a manual backup
  * @param identity the identity that the volume has adopted from another
  */
 public record BackupDetails(
         BackupOwner owner,
+        Optional<Schedule> schedule,
         List<AppliedSchedule> schedules,
         Optional<DiskIdentity> identity,
         Map<String, String> settings) {
     static final BackupDetails NONE =
-            new BackupDetails(BackupOwner.OPERATOR, List.of(), Optional.empty(), Map.of());
+            new BackupDetails(
+                    BackupOwner.OPERATOR, Optional.empty(), List.of(), Optional.empty(), Map.of());
+
+    /**
+     * The schedule that makes a backup. The names of the components are part of the store's format.
+     */
+    public record Schedule(long id, long everySeconds) {}
 }

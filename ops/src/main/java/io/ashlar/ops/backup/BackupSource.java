@@ -39,6 +39,11 @@ interface BackupSource {
         return BackupOwner.OPERATOR;
     }
 
+    /** Empty for a manual backup. */
+    default Optional<BackupDetails.Schedule> schedule() {
+        return Optional.empty();
+    }
+
     /** The volume's other settings. */
     default Optional<SavedVolume> settings() {
         return Optional.empty();

@@ -544,16 +544,17 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Prunes only the backups with the same cluster and volume id as {@code made}. It keeps {@code
-     * made} even if newer backups exist, because the caller has reported it as stored, and it may
-     * belong to a group of backups that were taken at one instant.
+     * Prunes only the backups that the schedule of {@code made} has made of its volume. It keeps
+     * {@code made} even if newer backups exist, because the caller has reported it as stored, and
+     * it may belong to a group of backups that were taken at one instant.
      */
     public Pruned pruneAfter(Backup made, Retention retention) {
+        Root last = current(made);
         return warnOfHolds(
                 new Pruning(storeToChange(made.volume()))
                         .prune(
                                 retention,
-                                roots -> Expiry.scopeAfter(made, roots.of(Root.identity(made))),
+                                roots -> Expiry.scopeAfter(last, roots.of(last.identity())),
                                 Set.of(made.name()),
                                 false,
                                 () -> {}));

@@ -37,6 +37,11 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
     }
 
     @Override
+    public Optional<BackupDetails.Schedule> schedule() {
+        return source.details().schedule();
+    }
+
+    @Override
     public Optional<SavedVolume> settings() {
         return Optional.of(SavedVolume.of(source.volume().volume(), source.details()));
     }

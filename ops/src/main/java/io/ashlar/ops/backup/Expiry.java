@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -54,15 +55,14 @@ final class Expiry {
         return expired;
     }
 
-    /**
-     * Returns what the schedule that has stored {@code made} may prune. Only the operator's
-     * schedules prune the operator's backups.
-     */
-    static List<Root> scopeAfter(Backup made, List<Root> roots) {
-        Predicate<Root> operators = root -> root.records(BackupOwner.OPERATOR);
-        return roots.stream().filter(operators).anyMatch(root -> root.name().equals(made.name()))
-                ? roots
-                : roots.stream().filter(operators.negate()).toList();
+    /** Returns what the schedule that has stored {@code made} may prune: only its own backups. */
+    static List<Root> scopeAfter(Root made, List<Root> roots) {
+        Optional<Long> id = made.schedule().map(BackupDetails.Schedule::id);
+        return roots.stream()
+                .filter(root ->
+                        id.isPresent()
+                                && root.schedule().map(BackupDetails.Schedule::id).equals(id))
+                .toList();
     }
 
     /**
@@ -96,11 +96,30 @@ final class Expiry {
      */
     private Set<Backup> kept(List<Root> roots) {
         Set<Backup> kept = kept(retention, backups(roots));
+        kept.addAll(kept(new Retention(retention.last(), 0, 0, 0, 0), onePerPeriod(roots)));
         roots.stream()
                 .collect(Collectors.groupingBy(root -> root.extension().timeline()))
                 .values()
                 .forEach(timeline -> kept.addAll(kept(NEWEST, backups(timeline))));
         return kept;
+    }
+
+    /**
+     * After a schedule's period has grown, its more frequent backups count once for each new
+     * period. Otherwise they would displace the older ones early.
+     */
+    private static List<Backup> onePerPeriod(List<Root> roots) {
+        long period =
+                roots.getLast().schedule().map(BackupDetails.Schedule::everySeconds).orElse(1L);
+        Set<Long> periods = new HashSet<>();
+        List<Backup> counted = new ArrayList<>();
+        for (Root root : roots.reversed()) {
+            if (periods.add(time(root.backup()).getEpochSecond() / period)
+                    || root.schedule().filter(made -> made.everySeconds() < period).isEmpty()) {
+                counted.add(root.backup());
+            }
+        }
+        return counted.reversed();
     }
 
     private Set<Backup> kept(Retention rules, List<Backup> backups) {

@@ -44,6 +44,7 @@ record Root(Backup backup, Extension extension) {
      * @param labels the volume's labels
      * @param owner the word for a {@link BackupOwner}; null before release 0.3.0
      * @param volume the volume's other settings; null before release 0.3.0
+     * @param schedule the schedule that made it; null for a manual backup, and before release 0.4.0
      * @param group the id of the snapshot's group, if it has one
      * @param groupSize the number of volumes whose snapshots were taken at one instant with this
      *     one, including it; 0 before release 0.4.0
@@ -57,9 +58,11 @@ record Root(Backup backup, Extension extension) {
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> labels,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String owner,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SavedVolume volume,
+            @JsonInclude(JsonInclude.Include.NON_NULL) BackupDetails.@Nullable Schedule schedule,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long group,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int groupSize) {
-        static final Extension NONE = new Extension(0, 0, false, 0, 0, Map.of(), null, null, 0, 0);
+        static final Extension NONE =
+                new Extension(0, 0, false, 0, 0, Map.of(), null, null, null, 0, 0);
 
         Extension {
             labels = Labels.sorted(Objects.requireNonNullElse(labels, Map.of()));
@@ -134,6 +137,10 @@ record Root(Backup backup, Extension extension) {
         return extension.volume != null
                 && extension.volume.schedules().stream()
                         .anyMatch(schedule -> schedule.shared() && !schedule.store().isEmpty());
+    }
+
+    Optional<BackupDetails.Schedule> schedule() {
+        return Optional.ofNullable(extension.schedule);
     }
 
     long sequence() {

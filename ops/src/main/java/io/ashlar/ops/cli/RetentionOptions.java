@@ -2,6 +2,7 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.action.schedule.ScheduleChange;
 import io.ashlar.ops.backup.Retention;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -34,6 +35,11 @@ final class RetentionOptions {
             paramLabel = "N",
             description = "Keeps the newest backup of each of the last N months that have one.")
     private Optional<Integer> monthly = Optional.empty();
+
+    /** Returns the options as a change of a schedule. */
+    ScheduleChange.Keep change() {
+        return new ScheduleChange.Keep(last, hourly, daily, weekly, monthly);
+    }
 
     /** Empty if none of the options is given. */
     Optional<Retention> retention() {

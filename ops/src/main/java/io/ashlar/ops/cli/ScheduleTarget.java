@@ -1,6 +1,9 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.ops.action.schedule.ScheduleChange;
+import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,12 @@ final class ScheduleTarget {
                             : "name volumes or use --label, but not both");
         }
         return Optional.of(LabelArguments.pairs(labels)).filter(_ -> volumes.isEmpty());
+    }
+
+    /** Returns the schedules or selectors that exist for the target. */
+    List<ScheduleSettings> current(MetadataRequests cluster) {
+        return labels().map(given -> ScheduleChange.ofSelectors(cluster, given))
+                .orElseGet(() -> ScheduleChange.ofVolumes(cluster, volumes));
     }
 
     List<String> volumes() {

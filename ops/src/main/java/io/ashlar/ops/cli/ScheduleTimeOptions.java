@@ -1,8 +1,7 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.Period;
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleCalendar;
+import io.ashlar.ops.action.schedule.ScheduleChange;
 import java.time.LocalTime;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -11,11 +10,9 @@ import picocli.CommandLine.Option;
 final class ScheduleTimeOptions {
     @Option(
             names = "--at",
-            defaultValue = "00:00",
             paramLabel = "HH:MM",
-            description =
-                    "The time of day from which periods are counted (default: ${DEFAULT-VALUE}).")
-    private LocalTime at = LocalTime.MIDNIGHT;
+            description = "The time of day from which periods are counted (default: 00:00).")
+    private Optional<LocalTime> at = Optional.empty();
 
     @Option(
             names = "--time-zone",
@@ -29,11 +26,7 @@ final class ScheduleTimeOptions {
             description = "The weekday, for a period of whole weeks (default: monday).")
     private Optional<String> weekday = Optional.empty();
 
-    Recurrence recurrence(Period every) {
-        return new Recurrence(every, at.toSecondOfDay());
-    }
-
-    Optional<ScheduleCalendar> calendar(Period every) {
-        return ScheduleCalendar.parse(every, timeZone, weekday);
+    ScheduleChange change(Period every) {
+        return new ScheduleChange(every, at, timeZone, weekday);
     }
 }

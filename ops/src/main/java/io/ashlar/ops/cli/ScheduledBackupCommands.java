@@ -5,6 +5,7 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.ops.action.NamedStores;
 import io.ashlar.ops.action.StoreLocation;
+import io.ashlar.ops.action.schedule.ScheduleChange;
 import io.ashlar.ops.action.schedule.ScheduleSelectors;
 import io.ashlar.ops.action.schedule.ScheduledBackups;
 import io.ashlar.ops.cli.session.Session;
@@ -18,8 +19,10 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The subcommands of {@code ashlar backup} that manage scheduled backups: {@code schedule}, {@code
@@ -58,7 +61,7 @@ final class ScheduledBackupCommands {
             description = {
                 "Schedules periodic backups, which the cluster's runners make. The "
                         + "first starts now.",
-                "Volumes that are named together are captured at one instant. A directory and a key file are paths on the runners. Without a --keep option nothing is pruned. Repeating the command for the same volumes and store replaces all settings.",
+                "Volumes that are named together are captured at one instant. A directory and a key file are paths on the runners. Without a --keep option nothing is pruned. Repeating the command for the same volumes and store changes only the options that are given; a --keep option of 0 removes its rule.",
                 "With --label, each volume that has the labels, now or later, gets such a schedule for itself."
             })
     static final class Schedule implements Runnable {
@@ -77,10 +80,11 @@ final class ScheduledBackupCommands {
 
         @Option(
                 names = "--drill-every",
-                paramLabel = "PERIOD",
+                paramLabel = "PERIOD|off",
+                converter = DrillsConverter.class,
                 description =
                         "Restores the newest backup to a temporary volume at this interval, for example 7d, and checks all its data.")
-        private Optional<Period> drillEvery = Optional.empty();
+        private Optional<ScheduleChange.Drills> drillEvery = Optional.empty();
 
         @Mixin private StoreOptions store = new StoreOptions();
         @Mixin private RetentionOptions retention = new RetentionOptions();
@@ -94,23 +98,12 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            Period period = every.orElseThrow();
-            BackupTask.Keep keep =
-                    retention
-                            .retention()
-                            .map(rules ->
-                                    new BackupTask.Keep(
-                                            rules.last(),
-                                            rules.hourly(),
-                                            rules.daily(),
-                                            rules.weekly(),
-                                            rules.monthly()))
-                            .orElse(BackupTask.Keep.ALL);
-            BackupTask task = store.task(session, keep);
+            BackupTask task = store.task(session, BackupTask.Keep.ALL);
             ScheduleSettings settings =
-                    ScheduleSettings.ofBackups(time.recurrence(period), task, drillEvery)
-                            .with(time.calendar(period));
-            if (task.keyFile().isEmpty()
+                    time.change(every.orElseThrow())
+                            .ofBackups(
+                                    target.current(session), task, retention.change(), drillEvery);
+            if (settings.backup().orElseThrow().keyFile().isEmpty()
                     && session.withClient(
                             metadata -> new ScheduledBackups(metadata).encryptsTo(task.store()))) {
                 warnings.accept(
@@ -148,6 +141,17 @@ final class ScheduledBackupCommands {
                     session.withClient(metadata ->
                             ScheduleSelectors.ofBackups(metadata)
                                     .report(LabelArguments.pairs(labels))));
+        }
+    }
+
+    static final class DrillsConverter implements ITypeConverter<ScheduleChange.Drills> {
+        @Override
+        public ScheduleChange.Drills convert(String text) {
+            try {
+                return ScheduleChange.Drills.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
         }
     }
 

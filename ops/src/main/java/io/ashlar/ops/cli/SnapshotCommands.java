@@ -201,8 +201,8 @@ final class SnapshotCommands {
             description = {
                 "Schedules periodic snapshots. The first is taken now.",
                 "Volumes that are named together are captured at one instant. "
-                        + "Repeating the command for the same volumes and period changes that"
-                        + " schedule.",
+                        + "Repeating the command for the same volumes and period changes only the"
+                        + " options that are given.",
                 "With --label, each volume that has the labels, now or later, gets such a schedule for itself."
             })
     void schedule(
@@ -222,9 +222,7 @@ final class SnapshotCommands {
                                     "The number of snapshots to keep per volume. Older ones are deleted.")
                     int keep,
             @Mixin ScheduleTimeOptions time) {
-        ScheduleSettings settings =
-                ScheduleSettings.ofSnapshots(time.recurrence(every), keep)
-                        .with(time.calendar(every));
+        ScheduleSettings settings = time.change(every).ofSnapshots(target.current(session), keep);
         Optional<Map<String, String>> labels = target.labels();
         if (labels.isEmpty()) {
             session.print(new SnapshotSchedules(session).set(target.volumes(), settings));

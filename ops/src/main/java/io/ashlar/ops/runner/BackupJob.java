@@ -168,7 +168,13 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
         BackupOwner owner = owner(source.volume().volume());
         BackupDetails details =
                 calls.repeat(group ->
-                        BackupCreation.details(MetadataRequests.over(group), volume, owner));
+                        BackupCreation.details(
+                                MetadataRequests.over(group),
+                                volume,
+                                owner,
+                                Optional.of(
+                                        new BackupDetails.Schedule(
+                                                job.id(), job.recurrence().every().seconds()))));
         String name;
         try {
             name = store.save(source.with(details), this::advance);

@@ -38,6 +38,26 @@ class SelectorsApiTest {
     }
 
     @Test
+    void omittedFieldsStayUntilTheyAreCleared(@TempDir Path store) {
+        try (TestApi api = new TestApi(store)) {
+            api.createWithSnapshot("db");
+            for (String target :
+                    List.of("schedules {'volumes':['db']", "selectors {'labels':{'a':'b'}")) {
+                String set = "POST /v1/backup-" + target + ",'store':'main','period':'1d',";
+                api.admin.send(set + "'at':'02:30','keep':{'daily':7,'monthly':12}}").expect(201);
+
+                JsonNode changed =
+                        api.admin
+                                .send(set + "'keep':{'last':3,'daily':0},'drillPeriod':'off'}")
+                                .expect(201);
+
+                assertEquals("02:30", changed.get("at").asText());
+                assertEquals("{\"last\":3,\"monthly\":12}", changed.get("keep").toString());
+            }
+        }
+    }
+
+    @Test
     void aTenantCannotDisplaceTheOperatorsBackupsWithExtraRuns(@TempDir Path store) {
         try (TestApi api = new TestApi(store)) {
             ApiClient tenant = api.client("tenant", Role.VOLUMES, "a-", Quota.NONE);

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +56,8 @@ class BackupOwnersTest {
                 "volume":{"extentBytes":1048576,"settings":{"deleteProtection":"true","mirrors":"4"},\
                 "identity":"","usedByHosts":true,"schedules":[{"everySeconds":60,\
                 "atSeconds":7,"keepSnapshots":0,"store":"/s","keyFile":"/k","keepBackups":{"last":1,"hourly":2,\
-                "daily":3,"weekly":4,"monthly":5},"drillSeconds":90,"derived":false,"shared":true,"restricted":true}]}}\
+                "daily":3,"weekly":4,"monthly":5},"drillSeconds":90,"derived":false,"shared":true,"restricted":true}]},\
+                "schedule":{"id":9,"everySeconds":60},"group":5,"groupSize":2}\
                 """;
         ObjectMapper json = new ObjectMapper();
         Root.Extension read = json.readValue(stored, Root.Extension.class);
@@ -65,17 +69,41 @@ class BackupOwnersTest {
     }
 
     @Test
-    void anUnprotectedSchedulePrunesItsEarlierBackupsButNotTheOperators() {
+    void aSchedulePrunesOnlyItsOwnBackups() {
         VolumeStore store = model.volumeStore();
         new Root(create("earlier", BackupOwner.UNKNOWN), Root.Extension.NONE)
                 .write(store, store.root("earlier"));
-        Stream.of("o1", "o2").forEach(name -> create(name, BackupOwner.OPERATOR));
-        create("s1", BackupOwner.UNKNOWN);
+        createAt("manual", 0, Optional.empty());
+        createAt("foreign", 0, Optional.of(new BackupDetails.Schedule(8, 60)));
+        create("s1", BackupOwner.OPERATOR);
 
-        model.backups().pruneAfter(create("s2", BackupOwner.UNKNOWN), new Retention(1, 0, 0, 0, 0));
+        model.backups()
+                .pruneAfter(create("s2", BackupOwner.OPERATOR), new Retention(1, 0, 0, 0, 0));
 
-        assertEquals(List.of("o1", "o2", "s2"), model.names());
-        model.assertRestores("o1", "o2", "s2");
+        assertEquals(List.of("earlier", "manual", "foreign", "s2"), model.names());
+        model.assertRestores("earlier", "manual", "foreign", "s2");
+    }
+
+    @Test
+    void theFrequentBackupsOfAFormerPeriodDoNotDisplaceOlderOnes() {
+        var hourly = Optional.of(new BackupDetails.Schedule(9, 3600));
+        for (int hoursAgo : List.of(72, 48, 26, 25, 24)) {
+            createAt("h" + hoursAgo, hoursAgo, hourly);
+        }
+        Backup daily = createAt("daily", 0, Optional.of(new BackupDetails.Schedule(9, 86_400)));
+
+        model.backups().pruneAfter(daily, new Retention(3, 0, 0, 0, 0));
+
+        assertEquals(List.of("h48", "h25", "h24", "daily"), model.names());
+    }
+
+    private Backup createAt(String name, int hoursAgo, Optional<BackupDetails.Schedule> schedule) {
+        Instant noon = MemoryStore.START.truncatedTo(ChronoUnit.DAYS).minus(12, ChronoUnit.HOURS);
+        ModelVolume.Snapshot snapshot =
+                model.snapshot(
+                        name, model.volume.write(0, 0, 1), noon.minus(hoursAgo, ChronoUnit.HOURS));
+        snapshot.schedule = schedule;
+        return model.backups().create(snapshot, name, false, _ -> {});
     }
 
     @Test

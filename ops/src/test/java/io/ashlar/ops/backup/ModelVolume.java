@@ -101,6 +101,7 @@ final class ModelVolume {
     static final class Snapshot implements BackupSource {
         BackupOwner owner = BackupOwner.OPERATOR;
         Map<String, String> labels = Map.of();
+        Optional<BackupDetails.Schedule> schedule = Optional.of(new BackupDetails.Schedule(9, 60));
         Optional<SavedVolume> settings = Optional.empty();
         private String volume = NAME;
 
@@ -128,6 +129,11 @@ final class ModelVolume {
         @Override
         public String volume() {
             return volume;
+        }
+
+        @Override
+        public Optional<BackupDetails.Schedule> schedule() {
+            return schedule;
         }
 
         @Override

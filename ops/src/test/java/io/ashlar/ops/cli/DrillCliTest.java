@@ -93,7 +93,9 @@ class DrillCliTest extends CommandRunner {
         catalog.submit(new Command.SetLabels("data", Map.of("tier", "gold"), Set.of()));
         assertPrints("backup drill --label tier=gold", "data /b 1w 0s ago idle");
         assertFalse(run("status", true).contains("drill"));
-        assertFalse(run("backup schedule data --every 1d --store /b", true).contains("DRILLS"));
+        assertFalse(
+                run("backup schedule data --every 1d --store /b --drill-every off", true)
+                        .contains("DRILLS"));
     }
 
     @Test

@@ -183,7 +183,7 @@ class EveryOptionTest {
             case "Path", "OneDevice" -> directory.toString();
             case "ByteSize" -> "1GiB";
             case "Duration" -> "1min";
-            case "Period" -> "1d";
+            case "Period", "Drills" -> "1d";
             case "LocalTime" -> "02:30";
             case "HostPort" -> ADDRESS;
             case "PeerAddress", "PeerList" -> "m1@" + ADDRESS;

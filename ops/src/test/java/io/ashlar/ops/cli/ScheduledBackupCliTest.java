@@ -72,7 +72,7 @@ class ScheduledBackupCliTest extends CommandRunner {
                 new BackupTask(
                         "/b",
                         Path.of("k").toAbsolutePath().toString(),
-                        new BackupTask.Keep(0, 0, 7, 0, 2)),
+                        new BackupTask.Keep(3, 0, 7, 0, 2)),
                 catalog.job().task());
         fails("no backup schedule has exactly data", "backup unschedule data");
         fails("no backup schedule for /c", "backup unschedule data log --store /c");
@@ -123,9 +123,28 @@ class ScheduledBackupCliTest extends CommandRunner {
         succeeds("volume undelete data");
         succeeds("-o json snapshot schedules", "calendars", "sunday");
         succeeds("backup schedules", "2026-12-27T01:30:00Z");
-        succeeds(backups + " --at 02:30", "2026-12-28T02:30:00Z");
+        succeeds(backups + " --on monday --time-zone UTC", "2026-12-28T02:30:00Z");
         succeeds("snapshot unschedule " + target);
         assertEquals(List.of(), catalog.tables().table(Schema.CALENDARS).rows());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "--label tier=gold"})
+    void omittedOptionsStayUntilTheyAreCleared(String target) {
+        catalog.label("data", Map.of("tier", "gold"));
+        String backups = "backup schedule " + target + " --store /b --every ";
+        String snapshots = "snapshot schedule " + target + " --every 1w --keep ";
+        String local = " --at 02:30 --on sunday --time-zone Asia/Tokyo";
+        succeeds(backups + "1w --key k --keep 3 --keep-monthly 12 --drill-every 2w" + local);
+        succeeds(snapshots + "2" + local);
+
+        succeeds(snapshots + "5", "sunday 02:30 Asia/Tokyo");
+        succeeds(backups + "1d --keep 5", "02:30 Asia/Tokyo", "5 last, 12 monthly", "2w");
+        assertEquals(Path.of("k").toAbsolutePath().toString(), catalog.job().task().keyFile());
+
+        succeeds(backups + "1h --keep-monthly 0 --drill-every off");
+        assertEquals(new BackupTask.Keep(5, 0, 0, 0, 0), catalog.job().task().keep());
+        assertFalse(out.contains("2w"), out);
     }
 
     @Test
@@ -150,7 +169,6 @@ class ScheduledBackupCliTest extends CommandRunner {
                 "data --store s3:// | s3://BUCKET/PREFIX",
                 "data --store s3://id:secret@bucket/b | no credentials",
                 "data --store s3://bucket/b?token=secret | no credentials",
-                "data --store /b --keep 0 | keep",
                 "data --store /b --on monday | whole weeks",
                 "data --store /b --on someday | not a weekday",
                 "data --store /b --time-zone Berlin | not a known time zone",

@@ -201,7 +201,8 @@ public final class BackupCreation {
                             hold.release();
                             cleanUp.run();
                         })) {
-            BackupDetails details = details(cluster, source.snapshot().volume(), owner);
+            BackupDetails details =
+                    details(cluster, source.snapshot().volume(), owner, Optional.empty());
             backup =
                     operation.save(
                             cluster.clusterId(),
@@ -217,9 +218,13 @@ public final class BackupCreation {
 
     /** Reads what a backup of a volume records besides the volume's row. */
     public static BackupDetails details(
-            MetadataRequests metadata, VolumeId volume, BackupOwner owner) {
+            MetadataRequests metadata,
+            VolumeId volume,
+            BackupOwner owner,
+            Optional<BackupDetails.Schedule> schedule) {
         return new BackupDetails(
                 owner,
+                schedule,
                 metadata.schedulesOf(volume),
                 new DiskIdentities(metadata).adopted(volume),
                 metadata.storedSettings(volume));

@@ -14,13 +14,13 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.action.schedule.DrillRequests;
+import io.ashlar.ops.action.schedule.ScheduleChange;
 import io.ashlar.ops.action.schedule.ScheduledBackups;
 import io.ashlar.ops.action.schedule.SnapshotSchedules;
 import io.ashlar.ops.api.route.Call;
@@ -34,7 +34,6 @@ import io.ashlar.ops.report.ScheduledBackupsReport;
 import io.ashlar.ops.report.SchedulesReport;
 import io.ashlar.ops.report.SnapshotSchedulesReport;
 import io.ashlar.ops.report.TextForm;
-import java.time.LocalTime;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -128,13 +127,11 @@ final class ScheduleRoutes {
             return Optional.of(count).filter(_ -> count > 0);
         }
 
-        BackupTask.Keep rules() {
-            return new BackupTask.Keep(
-                    last.orElse(0),
-                    hourly.orElse(0),
-                    daily.orElse(0),
-                    weekly.orElse(0),
-                    monthly.orElse(0));
+        static ScheduleChange.Keep change(Optional<Retention> given) {
+            return given.map(keep ->
+                            new ScheduleChange.Keep(
+                                    keep.last, keep.hourly, keep.daily, keep.weekly, keep.monthly))
+                    .orElse(ScheduleChange.Keep.UNCHANGED);
         }
     }
 
@@ -216,7 +213,7 @@ final class ScheduleRoutes {
                                 "POST " + SNAPSHOTS,
                                 "scheduleSnapshots",
                                 CHANGE_VOLUMES,
-                                "Schedules snapshots. It replaces the schedule with the same volumes and period.")
+                                "Schedules snapshots. If a schedule has the same volumes and period, it changes the given fields.")
                         .answers(
                                 201,
                                 NewSnapshotSchedule.class,
@@ -245,7 +242,7 @@ final class ScheduleRoutes {
                                 "POST " + BACKUPS,
                                 "scheduleBackups",
                                 CHANGE_VOLUMES,
-                                "Schedules backups, which the cluster's runners make. It replaces the schedule with the same volumes and store.")
+                                "Schedules backups, which the cluster's runners make. If a schedule has the same volumes and store, it changes the given fields: a `keep` count of 0 removes its rule, and the `drillPeriod` `off` ends the drills.")
                         .answers(
                                 201,
                                 NewBackupSchedule.class,
@@ -311,13 +308,10 @@ final class ScheduleRoutes {
                 new SnapshotSchedules(call.cluster())
                         .set(
                                 volumes,
-                                ScheduleSettings.ofSnapshots(
-                                                recurrence(wanted.period, wanted.at), wanted.keep)
-                                        .with(
-                                                ScheduleCalendar.parse(
-                                                        period(wanted.period),
-                                                        wanted.timeZone,
-                                                        wanted.weekday))));
+                                change(wanted.period, wanted.at, wanted.timeZone, wanted.weekday)
+                                        .ofSnapshots(
+                                                ScheduleChange.ofVolumes(call.cluster(), volumes),
+                                                wanted.keep)));
     }
 
     private static Answer.Jobs backupJobs(Call call) {
@@ -355,15 +349,13 @@ final class ScheduleRoutes {
         List<String> volumes = wanted.volumes.stream().map(call::volume).toList();
 
         OfferedStores stores = settings.offered(call);
-        BackupTask task = task(stores, wanted.store, wanted.keep);
         ScheduleSettings schedule =
-                ScheduleSettings.ofBackups(
-                                recurrence(wanted.period, wanted.at),
-                                task,
-                                wanted.drillPeriod.map(ScheduleRoutes::period))
-                        .with(
-                                ScheduleCalendar.parse(
-                                        period(wanted.period), wanted.timeZone, wanted.weekday));
+                change(wanted.period, wanted.at, wanted.timeZone, wanted.weekday)
+                        .ofBackups(
+                                ScheduleChange.ofVolumes(call.cluster(), volumes),
+                                stores.named(wanted.store).task(BackupTask.Keep.ALL),
+                                Retention.change(wanted.keep),
+                                wanted.drillPeriod.map(ScheduleRoutes::drills));
         return first(
                 stores,
                 new ScheduledBackups(call.cluster())
@@ -468,21 +460,18 @@ final class ScheduleRoutes {
                 });
     }
 
-    static BackupTask task(OfferedStores stores, String store, Optional<Retention> keep) {
-        return stores.named(store).task(keep.map(Retention::rules).orElse(BackupTask.Keep.ALL));
+    static ScheduleChange change(
+            String period,
+            Optional<String> at,
+            Optional<String> timeZone,
+            Optional<String> weekday) {
+        return Arguments.checked(() ->
+                new ScheduleChange(
+                        Period.parse(period), at.map(SnapshotSchedules::time), timeZone, weekday));
     }
 
-    static Period period(String text) {
-        return Arguments.checked(() -> Period.parse(text));
-    }
-
-    static Recurrence recurrence(String period, Optional<String> at) {
-        return new Recurrence(period(period), time(at).toSecondOfDay());
-    }
-
-    private static LocalTime time(Optional<String> text) {
-        return Arguments.checked(
-                () -> text.map(SnapshotSchedules::time).orElse(LocalTime.MIDNIGHT));
+    static ScheduleChange.Drills drills(String text) {
+        return Arguments.checked(() -> ScheduleChange.Drills.parse(text));
     }
 
     private static Optional<String> nonEmpty(String text) {

@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.SelectorStatus;
+import io.ashlar.ops.action.schedule.ScheduleChange;
 import io.ashlar.ops.action.schedule.ScheduleSelectors;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
@@ -141,7 +142,7 @@ final class SelectorRoutes {
                                 "POST " + SNAPSHOTS,
                                 "setSnapshotSelector",
                                 Access.CHANGE_CLUSTER,
-                                "Schedules snapshots of each volume that has the labels, now or later. It replaces the selector with the same labels and period.")
+                                "Schedules snapshots of each volume that has the labels, now or later. If a selector has the same labels and period, it changes the given fields.")
                         .answers(
                                 201,
                                 NewSnapshotSelector.class,
@@ -172,7 +173,7 @@ final class SelectorRoutes {
                                 "POST " + BACKUPS,
                                 "setBackupSelector",
                                 Access.CHANGE_CLUSTER,
-                                "Schedules backups of each volume that has the labels, now or later. It replaces the selector with the same labels and store.")
+                                "Schedules backups of each volume that has the labels, now or later. If a selector has the same labels and store, it changes the given fields, as for a backup schedule.")
                         .answers(
                                 201,
                                 NewBackupSelector.class,
@@ -227,14 +228,11 @@ final class SelectorRoutes {
                         call,
                         snapshots(call),
                         wanted.labels,
-                        ScheduleSettings.ofSnapshots(
-                                        ScheduleRoutes.recurrence(wanted.period, wanted.at),
-                                        wanted.keep)
-                                .with(
-                                        ScheduleCalendar.parse(
-                                                ScheduleRoutes.period(wanted.period),
-                                                wanted.timeZone,
-                                                wanted.weekday))));
+                        ScheduleRoutes.change(
+                                        wanted.period, wanted.at, wanted.timeZone, wanted.weekday)
+                                .ofSnapshots(
+                                        ScheduleChange.ofSelectors(call.cluster(), wanted.labels),
+                                        wanted.keep)));
     }
 
     private Page<BackupSelector> listBackupSelectors(Call call) {
@@ -250,15 +248,13 @@ final class SelectorRoutes {
                         call,
                         backups(call),
                         wanted.labels,
-                        ScheduleSettings.ofBackups(
-                                        ScheduleRoutes.recurrence(wanted.period, wanted.at),
-                                        ScheduleRoutes.task(stores, wanted.store, wanted.keep),
-                                        wanted.drillPeriod.map(ScheduleRoutes::period))
-                                .with(
-                                        ScheduleCalendar.parse(
-                                                ScheduleRoutes.period(wanted.period),
-                                                wanted.timeZone,
-                                                wanted.weekday))));
+                        ScheduleRoutes.change(
+                                        wanted.period, wanted.at, wanted.timeZone, wanted.weekday)
+                                .ofBackups(
+                                        ScheduleChange.ofSelectors(call.cluster(), wanted.labels),
+                                        stores.named(wanted.store).task(BackupTask.Keep.ALL),
+                                        ScheduleRoutes.Retention.change(wanted.keep),
+                                        wanted.drillPeriod.map(ScheduleRoutes::drills))));
     }
 
     private static SelectorStatus set(

@@ -22,7 +22,7 @@ export const create = (names, stores) => stores.length > 0 && {
 export const schedule = (names, stores) => stores.length > 0 && {
   label: 'Schedule backups',
   title: `Schedule backups of ${subject(names)}`,
-  note: 'With a number to keep, all older backups of these volumes in the store are deleted.',
+  note: 'With a number to keep, the schedule deletes its own older backups.',
   check: ({ store }) => refuseReplacing('backup-schedules', names, (row) => row.store === store),
   fields: [storeField(stores), periodField('Every', '1d'), ...timeFields, { ...keepField(), optional: true }],
   steps: ({ store, period, keep, ...time }) => [{
