@@ -378,6 +378,7 @@ tests:
   interval: 1m
   input_series:
   - {series: 'ashlar_cluster_problems{kind="rewrite-interrupted"}', values: '1x20 0x5'}
+  - {series: 'ashlar_cluster_problems{kind="data-missing"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="schedule"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="selector-failing"}', values: '1x20 0x5'}
   - {series: 'ashlar_cluster_problems{kind="selector-blocked"}', values: '1x20 0x5'}
@@ -396,6 +397,7 @@ tests:
     eval_time: 20m
     exp_samples:
     - {labels: '{alertname="AshlarRewriteInterrupted"}', value: 1}
+    - {labels: '{alertname="AshlarDataMissing"}', value: 1}
     - {labels: '{alertname="AshlarSnapshotScheduleFailing"}', value: 1}
     - {labels: '{alertname="AshlarSelectorFailing"}', value: 1}
     - {labels: '{alertname="AshlarSelectorBlocked"}', value: 1}

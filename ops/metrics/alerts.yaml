@@ -124,6 +124,14 @@ groups:
       summary: a revert, restore or import was interrupted, and its volume cannot be used
       description: Resume it, or undo it.
       command: ashlar explain
+  - alert: AshlarDataMissing
+    expr: max(ashlar_cluster_problems{kind="data-missing"}) > 0
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: a volume has zeros in place of data that could not be restored or imported
+      description: Restore an intact backup, or repair its content.
+      command: ashlar status
   - alert: AshlarCopyBlocked
     expr: max by (kind) (ashlar_cluster_problems{kind=~"waits-for-space|block-unreadable"}) > 0
     for: 15m

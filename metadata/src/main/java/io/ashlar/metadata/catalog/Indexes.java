@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -41,6 +42,7 @@ import java.util.TreeSet;
  *   <li>{@code published}: the volumes and snapshots of each NVMe host ({@link HostIndex})
  *   <li>{@code formerNames}: the volume that reserves each former name
  *   <li>{@code keyUse}: the number of volumes that need each master key
+ *   <li>{@code missingData}: the volumes that lack data
  *   <li>{@code volumeSchedules} and {@code scheduleCounts}: see {@link ScheduleIndex}
  * </ul>
  */
@@ -77,6 +79,7 @@ public final class Indexes {
                         tables.published(),
                         tables.formerNames(),
                         tables.table(Schema.KEY_USE),
+                        tables.table(Schema.MISSING_DATA),
                         tables.table(Schema.VOLUME_SCHEDULES),
                         tables.table(Schema.SCHEDULE_COUNTS));
         all.forEach(Indexes::clear);
@@ -105,6 +108,11 @@ public final class Indexes {
         count(before, after);
         HostIndex.volume(tables, before, after);
         indexFormerNames(before, after);
+        replace(
+                tables.table(Schema.MISSING_DATA),
+                before.flatMap(Indexes::lackingData),
+                after.flatMap(Indexes::lackingData),
+                after.map(VolumeRow::id));
         countKeys(
                 ofUser(before).flatMap(KeyHolders::needed),
                 ofUser(after).flatMap(KeyHolders::needed));
@@ -307,6 +315,11 @@ public final class Indexes {
                         SnapshotHeir.last(last),
                         (_, clone) -> clones.add(clone));
         clones.forEach(clone -> settleFirst(tables.volumes().require(clone)));
+    }
+
+    private static Optional<VolumeId> lackingData(VolumeRow row) {
+        return Optional.of(row.id())
+                .filter(_ -> row.live() && row.labels().containsKey(MissingData.LABEL));
     }
 
     private static <K, V> void replace(

@@ -118,6 +118,12 @@ public enum ProblemKind {
             Subject.VOLUME,
             "AshlarRewriteInterrupted",
             "protect/rewrites.md"),
+    DATA_MISSING(
+            "data-missing",
+            Severity.AT_RISK,
+            Subject.VOLUME,
+            "AshlarDataMissing",
+            "protect/backup.md#skipped-blocks"),
     SCHEDULE(
             "schedule",
             Severity.NOTICE,

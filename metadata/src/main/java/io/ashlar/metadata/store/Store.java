@@ -12,8 +12,10 @@ import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
@@ -33,13 +35,11 @@ public final class Store implements AutoCloseable {
      * The key under which the last log entry that the indexes reflect is stored. A version that
      * lacks one of the indexes does not update it.
      */
-    private static final byte[] INDEXED_KEY = Keys.text("indexed_3");
+    private static final byte[] INDEXED_KEY = Keys.text("indexed_4");
 
-    /** The same for the versions that lack the indexes of schedules. */
-    private static final byte[] SECOND_INDEXED_KEY = Keys.text("indexed_2");
-
-    /** The same for the versions that lack the index of master keys. */
-    private static final byte[] FIRST_INDEXED_KEY = Keys.text("indexed");
+    /** The same for the versions that have fewer indexes. */
+    private static final List<byte[]> EARLIER_INDEXED_KEYS =
+            Stream.of("indexed", "indexed_2", "indexed_3").map(Keys::text).toList();
 
     private final Database database;
     private final StoredTables.Caches caches = new StoredTables.Caches();
@@ -137,8 +137,7 @@ public final class Store implements AutoCloseable {
                             .putLong(entry.index())
                             .array();
             bytes.put(Database.DEFAULT, APPLIED_KEY, applied);
-            bytes.put(Database.DEFAULT, FIRST_INDEXED_KEY, applied);
-            bytes.put(Database.DEFAULT, SECOND_INDEXED_KEY, applied);
+            EARLIER_INDEXED_KEYS.forEach(key -> bytes.put(Database.DEFAULT, key, applied));
             bytes.put(Database.DEFAULT, INDEXED_KEY, applied);
             write(bytes);
             return result;

@@ -23,6 +23,7 @@ import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JoinTokenRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Quota;
@@ -450,6 +451,14 @@ public final class Schema {
     /** Maps a master key, as {@code NAME:FINGERPRINT}, to the number of volumes that need it. */
     public static final TableSpec<String, Long> KEY_USE =
             declare("key_use", KeyFormat.TEXT, KeyFormat.NUMBER.layout(), StorageFormat.ORIGINAL);
+
+    /** The volumes with the label of {@link MissingData}: an index over {@link #VOLUMES}. */
+    public static final TableSpec<VolumeId, VolumeId> MISSING_DATA =
+            declare(
+                    "missing_data",
+                    KeyFormat.VOLUME,
+                    KeyFormat.VOLUME.layout(),
+                    StorageFormat.ORIGINAL);
 
     /** Maps a runner to the job whose drill it runs: an index over {@link #DRILLS}. */
     public static final TableSpec<Long, Long> RUNNING_DRILLS =

@@ -1797,6 +1797,7 @@ public final class Samples {
         tables.table(Schema.RUNNING_DRILLS).put(DRILL_RUN.runner(), DRILL.job());
         tables.backups().put(VOLUME, BACKUP);
         tables.formerNames().put("old", VOLUME);
+        tables.table(Schema.MISSING_DATA).put(VOLUME, VOLUME);
         tables.table(Schema.KEY_USE).put("2026:0123456789abcdef", 3L);
         tables.tokens().put(TOKEN.id(), TOKEN);
         tables.prefixUsage().put("team-", QUOTA);

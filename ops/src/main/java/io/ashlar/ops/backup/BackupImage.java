@@ -7,6 +7,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.ops.csi.message.Volume.Range;
 import io.ashlar.ops.source.SourceImage;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
@@ -36,13 +38,17 @@ final class BackupImage implements SourceImage {
 
     private final VolumeStore store;
     private final CachedFrames frames;
-    private final boolean skipUnreadable;
+    private final Optional<Consumer<MissingData.Range>> skipped;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private volatile Version version;
 
-    BackupImage(VolumeStore store, Backup backup, FrameCache cache, boolean skipUnreadable) {
+    BackupImage(
+            VolumeStore store,
+            Backup backup,
+            FrameCache cache,
+            Optional<Consumer<MissingData.Range>> skipped) {
         this.store = store;
-        this.skipUnreadable = skipUnreadable;
+        this.skipped = skipped;
         BackupMap map = store.map(backup);
         this.frames = new CachedFrames(store, cache);
         this.version = new Version(backup, map, new BackupReadAhead(frames, map));
@@ -179,6 +185,12 @@ final class BackupImage implements SourceImage {
                                     new ByteSize((long) count << Blocks.SHIFT),
                                     first << Blocks.SHIFT,
                                     e.getMessage()));
+            long offset = first << Blocks.SHIFT;
+            skipped.orElseThrow()
+                    .accept(
+                            new MissingData.Range(
+                                    offset,
+                                    Math.min((long) count << Blocks.SHIFT, bytes() - offset)));
             return Optional.empty();
         }
     }
@@ -202,7 +214,7 @@ final class BackupImage implements SourceImage {
                     if (reported.addAll(store.unreadablePacks())) {
                         StoredPacks.markUnreadable(store);
                     }
-                    if (skipUnreadable) {
+                    if (skipped.isPresent()) {
                         return read.from(from, true);
                     }
                     throw e;

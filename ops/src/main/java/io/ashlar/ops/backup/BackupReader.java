@@ -3,6 +3,7 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.model.MissingData;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,11 +133,11 @@ final class BackupReader {
     }
 
     /** Restores a backup, and returns the unreadable ranges that were skipped. */
-    List<Backups.Skipped> restore(
+    List<MissingData.Range> restore(
             Backup backup, RestoreTarget target, boolean skipUnreadable, DoubleConsumer progress) {
         int known = store.unreadablePacks().size();
         Restoration restoration = new Restoration(store, backup, target, skipUnreadable, progress);
-        List<Backups.Skipped> skipped;
+        List<MissingData.Range> skipped;
         try {
             skipped = restoration.run();
         } catch (StorageException e) {

@@ -10,6 +10,7 @@ import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -67,9 +68,6 @@ public final class Backups implements AutoCloseable {
 
     /** The backups in a store, grouped by volume, with the oldest backup of each volume first. */
     public record Listing(List<Backup> backups, List<Unreadable> unreadable) {}
-
-    /** Bytes that a restore could not read, and left as zeros. */
-    public record Skipped(long offset, long length) {}
 
     private final ObjectStore objects;
     private final Optional<BackupKey> key;
@@ -335,11 +333,12 @@ public final class Backups implements AutoCloseable {
     /**
      * Opens a backup for reads at any offset, while this store is open.
      *
-     * @param skipUnreadable whether damaged blocks read as zeros, with a warning
+     * @param skipped if present, damaged blocks read as zeros, with a warning, after this has
+     *     accepted their range
      */
-    public SourceImage image(Backup backup, FrameCache cache, boolean skipUnreadable) {
-        return new BackupImage(
-                store(backup.volume()), current(backup).backup(), cache, skipUnreadable);
+    public SourceImage image(
+            Backup backup, FrameCache cache, Optional<Consumer<MissingData.Range>> skipped) {
+        return new BackupImage(store(backup.volume()), current(backup).backup(), cache, skipped);
     }
 
     /** Returns what tells a backup from another with the same name. */
@@ -476,7 +475,7 @@ public final class Backups implements AutoCloseable {
      * @param skipUnreadable whether to continue after damage
      * @return the ranges that were skipped, in order
      */
-    public List<Skipped> restoreTo(
+    public List<MissingData.Range> restoreTo(
             Backup backup, RestoreTarget target, boolean skipUnreadable, DoubleConsumer progress) {
         return new BackupReader(store(backup.volume()))
                 .restore(backup, target, skipUnreadable, progress);

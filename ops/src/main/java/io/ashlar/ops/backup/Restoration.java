@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.MissingData;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +41,7 @@ final class Restoration {
     }
 
     /** Runs the restore, and returns the unreadable ranges that it skipped, in order. */
-    List<Backups.Skipped> run() {
+    List<MissingData.Range> run() {
         target.begin();
         try (PackReader reader = new PackReader(store);
                 Ahead<Runnable> leaves = store.ahead(LEAVES_IN_FLIGHT, Runnable::run)) {
@@ -56,7 +57,7 @@ final class Restoration {
         progress.accept(1);
         return skipped.entrySet().stream()
                 .map(range ->
-                        new Backups.Skipped(range.getKey(), range.getValue() - range.getKey()))
+                        new MissingData.Range(range.getKey(), range.getValue() - range.getKey()))
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
@@ -445,7 +446,7 @@ final class BackupCommands {
 
     /** Describes the data that a restore has skipped, if any. */
     static Optional<String> damage(RestoreReport report) {
-        return Optional.of(report.skipped().stream().mapToLong(RestoreReport.Range::length).sum())
+        return Optional.of(report.skipped().stream().mapToLong(MissingData.Range::length).sum())
                 .filter(bytes -> bytes > 0)
                 .map(bytes ->
                         "%s of the backup could not be read and were restored as zeros; all else was restored"

@@ -46,7 +46,10 @@ final class SourceCommands {
     }
 
     @LongRunning(until = "the volume no longer needs its source")
-    @Command(name = "wait", description = "Waits until a volume has copied all data of its source.")
+    @Command(
+            name = "wait",
+            description =
+                    "Waits until a volume has copied all data of its source. It fails if data was skipped or abandoned.")
     void await(@Parameters(paramLabel = "VOLUME") String name) {
         sources.awaitCopy(name, session.newWait(), CopyProgress.of(session, err));
         session.print(new DoneReport("copied", name));
@@ -80,7 +83,7 @@ final class SourceCommands {
     @Command(
             name = "skip-unreadable",
             description =
-                    "Makes the damaged blocks of an instant restore's backup read as zeros, so that the copy can end. The runner logs their offsets.")
+                    "Makes the damaged blocks of an instant restore's backup read as zeros, so that the copy can end. 'source wait' and 'status' then list them.")
     void skipUnreadable(@Parameters(paramLabel = "VOLUME") String name) {
         sources.skipUnreadable(sources.require(name));
         session.print(new DoneReport("skipping the damaged blocks of", name));

@@ -1,6 +1,7 @@
 package io.ashlar.ops.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.ashlar.metadata.model.MissingData.Range;
 import java.util.List;
 
 /**
@@ -11,8 +12,6 @@ import java.util.List;
  */
 public record RestoreReport(@JsonUnwrapped TransferReport transfer, List<Range> skipped)
         implements Report {
-    /** A range in bytes. */
-    public record Range(long offset, long length) {}
 
     @Override
     public String text() {
@@ -20,7 +19,7 @@ public record RestoreReport(@JsonUnwrapped TransferReport transfer, List<Range> 
             return transfer.text();
         }
         TextTable table = new TextTable("SKIPPED OFFSET", "LENGTH");
-        skipped.forEach(range -> table.row(range.offset, range.length));
+        skipped.forEach(range -> table.row(range.offset(), range.length()));
         return transfer.text() + "\n" + table;
     }
 }

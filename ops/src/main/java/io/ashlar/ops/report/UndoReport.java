@@ -1,5 +1,6 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.model.MissingData;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -11,7 +12,7 @@ import java.util.stream.Collectors;
  * @param skipped the ranges that could not be read, and are zeros now
  */
 public record UndoReport(
-        String volume, boolean deleted, long bytes, List<RestoreReport.Range> skipped)
+        String volume, boolean deleted, long bytes, List<MissingData.Range> skipped)
         implements Report {
 
     @Override

@@ -12,6 +12,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.ops.source.SourceImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class BackupImageTest {
     private static final long BLOCKS = Blocks.covering(ModelVolume.SIZE);
 
+    private final List<MissingData.Range> skipped = new ArrayList<>();
     private final ModelBackups model = new ModelBackups();
     private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean away;
@@ -46,7 +48,10 @@ class BackupImageTest {
                             }
                         });
         Backups backups = model.backups(counted);
-        return backups.image(model.find(name), new FrameCache(16 << 20), skipUnreadable);
+        return backups.image(
+                model.find(name),
+                new FrameCache(16 << 20),
+                skipUnreadable ? Optional.of(skipped::add) : Optional.empty());
     }
 
     private void assertBlocks(String name, long first, Payload blocks) {
@@ -156,6 +161,7 @@ class BackupImageTest {
             }
             assertReads(image, "a", 0, 64);
         }
+        assertEquals("262144+524288", MissingData.adding("", skipped));
         assertEquals(1, model.store.names("damaged/").size());
     }
 

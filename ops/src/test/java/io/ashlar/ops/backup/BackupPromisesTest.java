@@ -13,6 +13,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.metadata.model.MissingData;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -638,13 +639,13 @@ class BackupPromisesTest {
             store.flip(model.packOf("monday", 0, 128), 500);
             store.flip(model.packOf("monday", 2, 90), 500);
             ModelVolume.Restored restored = new ModelVolume.Restored();
-            List<Backups.Skipped> skipped =
+            List<MissingData.Range> skipped =
                     model.backups(model.readOnly())
                             .restoreTo(model.find("monday"), restored, true, _ -> {});
             assertEquals(
                     List.of(
-                            new Backups.Skipped(64L * Blocks.SIZE, 128L * Blocks.SIZE),
-                            new Backups.Skipped(
+                            new MissingData.Range(64L * Blocks.SIZE, 128L * Blocks.SIZE),
+                            new MissingData.Range(
                                     2 * Leaf.BYTES + 90L * Blocks.SIZE, 10L * Blocks.SIZE + 512)),
                     skipped);
             Map<Long, ByteBuffer> expected = model.content("monday");
@@ -672,7 +673,7 @@ class BackupPromisesTest {
             store.delete(model.packOf("monday", 0, 64));
             model.backups().repair(model.snapshot("repair"), "repair", _ -> {});
             assertEquals(
-                    List.of(new Backups.Skipped(70L * Blocks.SIZE, Blocks.SIZE)),
+                    List.of(new MissingData.Range(70L * Blocks.SIZE, Blocks.SIZE)),
                     model.backups()
                             .restoreTo(model.find("monday"), RestoreTarget.DISCARD, true, _ -> {}));
         }

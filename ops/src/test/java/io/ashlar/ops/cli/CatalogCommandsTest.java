@@ -33,7 +33,7 @@ class CatalogCommandsTest {
             source abandon: AbandonSource RemoveSource SetLabels
             volume flatten: FlattenVolume
             volume grow: GrowVolume
-            volume import: CreateFromSource ChangeSettings DeleteVolume DeletePermanently RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
+            volume import: CreateFromSource ChangeSettings DeleteVolume DeletePermanently RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot SetLabels
             volume label: SetLabels
             volume override: OverrideInSync OverrideWithZeros
             resume: ResumeInSync
@@ -63,8 +63,8 @@ class CatalogCommandsTest {
             store set: SetStore
             store remove: RemoveStore
             rewrite abandon: StartRewrite EndRewrite
-            rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
-            rewrite undo: StartRewrite UpdateRewrite EndRewrite DeleteSnapshot DeleteVolume
+            rewrite finish: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot SetLabels
+            rewrite undo: StartRewrite UpdateRewrite EndRewrite DeleteSnapshot DeleteVolume SetLabels
             hold release: ReleaseHold
             host-key create: CreateHostKey
             host-key rotate: RotateHostKey

@@ -22,6 +22,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Liveness;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteSource;
@@ -80,7 +81,9 @@ class VolumeRemediesTest extends Remedies {
     }
 
     @Test
-    @Covers(faults = {VolumeFault.Kind.NO_SOURCE, VolumeFault.Kind.SOURCE})
+    @Covers(
+            faults = {VolumeFault.Kind.NO_SOURCE, VolumeFault.Kind.SOURCE},
+            problems = ProblemKind.DATA_MISSING)
     void aVolumeDependsOnItsSourceAndARunnerUntilItIsAbandoned() {
         UUID id = new UUID(1, 1);
         site.coordinator.paused = true;
@@ -110,12 +113,19 @@ class VolumeRemediesTest extends Remedies {
         ashlar("source abandon vm --accept-zeros");
         copying.assertGone();
         assertContains(ashlar(1, "source wait vm"), "was abandoned");
-        assertEquals(Map.of(), MetadataRequests.over(site).volume("vm").volume().labels());
+        assertEquals(
+                Set.of(MissingData.LABEL),
+                MetadataRequests.over(site).volume("vm").volume().labels().keySet());
 
         ashlar("volume rename vm partial");
         assertContains(ashlar(1, "source wait partial"), "was abandoned");
         site.submit(new Command.CreateVolume(new UUID(2, 2), "vm", GIB, 0, new VolumePolicy(2, 1)));
         ashlar("source wait vm");
+
+        Advice missing = finding("status", "was abandoned");
+        ashlar(missing.command("volume label"));
+        missing.assertGone();
+        ashlar("source wait partial");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy;
@@ -23,6 +24,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -130,6 +132,14 @@ public final class Problems {
         problems.addAll(SpaceWaits.find(tables, leader, availability));
         problems.addAll(StalledCopies.find(tables, leader));
         problems.addAll(InterruptedRewrites.find(tables, leader));
+        tables.table(Schema.MISSING_DATA).rows().stream()
+                .limit(ProblemKind.MAX_LISTED)
+                .map(tables.volumes()::require)
+                .forEach(volume ->
+                        problems.add(
+                                ProblemKind.DATA_MISSING.of(
+                                        volume.name(),
+                                        MissingData.describe(volume).orElseThrow())));
         problems.addAll(ScheduleProblems.find(tables, leader.nowMillis()));
 
         Health health = new Health(tables, leader, Set.of());

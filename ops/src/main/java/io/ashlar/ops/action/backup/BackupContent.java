@@ -1,6 +1,7 @@
 package io.ashlar.ops.action.backup;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
@@ -25,7 +26,7 @@ final class BackupContent implements RewriteContent {
     private final Backup backup;
     private final RewriteSource source;
     private final Supplier<Progress> newProgress;
-    private List<Backups.Skipped> skipped = List.of();
+    private List<MissingData.Range> skipped = List.of();
 
     BackupContent(
             BackupStoreAccess store,
@@ -120,8 +121,8 @@ final class BackupContent implements RewriteContent {
         }
     }
 
-    /** The ranges that could not be read the last time. */
-    List<Backups.Skipped> skipped() {
+    @Override
+    public List<MissingData.Range> skipped() {
         return skipped;
     }
 }

@@ -342,8 +342,6 @@ public final class BackupRestore {
                         backup.data(),
                         (System.nanoTime() - startNanos) / 1e9,
                         saved.map(SnapshotName::toString)),
-                content.skipped().stream()
-                        .map(range -> new RestoreReport.Range(range.offset(), range.length()))
-                        .toList());
+                content.skipped());
     }
 }

@@ -62,7 +62,11 @@ public final class BackupServer {
                         backup, UUID.randomUUID(), "an NBD export (" + Heartbeats.owner() + ")");
         hold.warning().ifPresent(warnings);
         EventLoopGroup loops = Transport.best().plainLoops(1);
-        try (SourceImage image = backups.image(backup, new FrameCache(), skipUnreadable);
+        try (SourceImage image =
+                        backups.image(
+                                backup,
+                                new FrameCache(),
+                                skipUnreadable ? Optional.of(_ -> {}) : Optional.empty());
                 Metrics metrics = new Metrics();
                 NbdServer server =
                         new NbdServer(

@@ -123,7 +123,7 @@ final class InstantRestore {
     private VolumeRow create(
             String name, long sizeBytes, Backups.Original saved, RestoreOptions wanted) {
         UUID id = UUID.randomUUID();
-        try (SourceImage image = backups.image(backup, new FrameCache(), false)) {
+        try (SourceImage image = backups.image(backup, new FrameCache(), Optional.empty())) {
             return new RestoredVolumeCreation(cluster, backup, saved, wanted, warnings)
                     .from(new NewSource(id, source, image, List.of()))
                     .run(name, sizeBytes);

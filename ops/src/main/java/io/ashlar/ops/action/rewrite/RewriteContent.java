@@ -1,11 +1,13 @@
 package io.ashlar.ops.action.rewrite;
 
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.backup.SnapshotCopy;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoredBytes;
+import java.util.List;
 import java.util.Optional;
 
 /** The new content of a rewrite: a snapshot, a backup or an image. */
@@ -42,6 +44,11 @@ public interface RewriteContent {
 
     /** Writes the content, and returns the number of bytes to report. */
     long write(RewriteTarget target, Optional<SnapshotSource> previous, Start start);
+
+    /** Returns the ranges that the last write could not read, and left as zeros. */
+    default List<MissingData.Range> skipped() {
+        return List.of();
+    }
 
     /** Returns the space that writing the previous content back takes, below an offset. */
     static ExtentBytes spaceToUndo(VolumeRow volume, Optional<SnapshotSource> previous, long end) {

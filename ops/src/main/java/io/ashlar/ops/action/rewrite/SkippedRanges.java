@@ -1,9 +1,9 @@
 package io.ashlar.ops.action.rewrite;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.ops.action.PartialFailure;
 import io.ashlar.ops.backup.SnapshotCopy;
-import io.ashlar.ops.report.RestoreReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,14 +31,14 @@ final class SkippedRanges implements SnapshotCopy.Unreadable {
     }
 
     /** Returns the skipped bytes in order, with adjacent blocks joined. */
-    List<RestoreReport.Range> ranges() {
-        List<RestoreReport.Range> ranges = new ArrayList<>();
+    List<MissingData.Range> ranges() {
+        List<MissingData.Range> ranges = new ArrayList<>();
         blocks.forEach((offset, length) -> {
             boolean adjacent =
                     !ranges.isEmpty()
                             && ranges.getLast().offset() + ranges.getLast().length() == offset;
             long start = adjacent ? ranges.removeLast().offset() : offset;
-            ranges.add(new RestoreReport.Range(start, offset + length - start));
+            ranges.add(new MissingData.Range(start, offset + length - start));
         });
         return ranges;
     }

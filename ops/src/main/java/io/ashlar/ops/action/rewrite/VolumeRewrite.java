@@ -297,6 +297,11 @@ public final class VolumeRewrite {
             mixed = true;
             long bytes = content.write(target, previous, start);
             target.flush();
+            // A snapshot may have the same zeros, and an image may end before them.
+            if (row.source().kind() != RewriteSource.Kind.REVERT
+                    && end(row.source(), target.volume()) == target.volume().sizeBytes()) {
+                new MissingDataLabel(cluster, id).replace(content.skipped());
+            }
             completion.run();
             attempt.end(End.FINISHED);
             return new Result(bytes, kept);
@@ -376,6 +381,7 @@ public final class VolumeRewrite {
             undoAccepted.run();
             try {
                 bytes = row.progress().mixed() ? writeBack(attempt, skipped) : 0;
+                new MissingDataLabel(cluster, id).add(skipped.ranges());
                 attempt.end(End.UNDONE);
             } catch (RuntimeException | OutOfMemoryError e) {
                 throw interrupted(attempt, e);

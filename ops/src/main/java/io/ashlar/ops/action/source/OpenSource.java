@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.VolumeExports;
+import io.ashlar.ops.action.rewrite.MissingDataLabel;
 import io.ashlar.ops.attach.NbdAddress;
 import io.ashlar.ops.attach.NbdImage;
 import io.ashlar.ops.backup.Backup;
@@ -74,9 +75,15 @@ public final class OpenSource implements AutoCloseable {
             BackupHold held = backups.hold(backup, row.id(), owner);
             hold = Optional.of(held);
             held.warning().ifPresent(warnings);
+            MissingDataLabel missing = new MissingDataLabel(cluster, row.volume());
             return new OpenSource(
                     row,
-                    backups.image(backup, cache, row.source().skipUnreadable()),
+                    backups.image(
+                            backup,
+                            cache,
+                            row.source().skipUnreadable()
+                                    ? Optional.of(range -> missing.add(List.of(range)))
+                                    : Optional.empty()),
                     () -> {
                         held.close();
                         store.close();

@@ -8,8 +8,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Labels;
-import io.ashlar.metadata.model.NewsKind;
-import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
@@ -44,8 +43,6 @@ public final class VolumeSources {
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(12);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-
-    private static final int RECENT_EVENTS = 1000;
 
     private final ClusterAccess cluster;
 
@@ -97,7 +94,10 @@ public final class VolumeSources {
             Optional<SourceStatus> source =
                     find(volume.id()).filter(found -> found.state() != State.ENDED);
             if (source.isEmpty()) {
-                checkNotAbandoned(cluster.volume(volume.name(), volume.id()).volume().name());
+                VolumeRow now = cluster.volume(volume.name(), volume.id()).volume();
+                if (MissingData.ABANDONED.equals(now.labels().get(MissingData.LABEL))) {
+                    requireAllData(now);
+                }
                 return;
             }
             SourceProgress progress = source.get().row().progress();
@@ -178,8 +178,8 @@ public final class VolumeSources {
     /**
      * Waits until a volume has all its data.
      *
-     * @throws StorageException {@code CORRUPT} if the source is damaged or abandoned; {@code
-     *     UNAVAILABLE} after the timeout, or if the copy stalls
+     * @throws StorageException {@code CORRUPT} if the source is damaged, or data was skipped or
+     *     abandoned; {@code UNAVAILABLE} after the timeout, or if the copy stalls
      */
     public void awaitCopy(String name, Wait wait, Progress progress) {
         VolumeView view = cluster.volume(name);
@@ -211,36 +211,14 @@ public final class VolumeSources {
         } finally {
             progress.end();
         }
-        checkNotAbandoned(view.volume().name());
+        requireAllData(view.volume());
     }
 
-    private void checkNotAbandoned(String name) {
-        if (wasAbandoned(name)) {
-            throw new StorageException(
-                    ErrorCode.CORRUPT,
-                    "the source of volume '%s' was abandoned: the data that it had not copied reads as zeros"
-                            .formatted(name));
-        }
-    }
-
-    /** Follows a volume through the recent events, back to the one that gave it its content. */
-    private boolean wasAbandoned(String volume) {
-        String name = volume;
-        Query recent = new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS);
-        for (NewsRow row : cluster.ask(recent, Answer.News.class).rows().reversed()) {
-            if (!row.volume().equals(name)) {
-                continue;
-            }
-            if (row.kind() == NewsKind.VOLUME_RENAMED) {
-                name = row.text();
-            } else if (row.kind() == NewsKind.SOURCE_ENDED) {
-                return row.other().equals("abandoned");
-            } else if (row.kind() == NewsKind.VOLUME_CREATED
-                    || (row.kind() == NewsKind.REWRITE_ENDED && row.other().equals("finished"))) {
-                return false;
-            }
-        }
-        return false;
+    private static void requireAllData(VolumeRow volume) {
+        MissingData.describe(volume)
+                .ifPresent(missing -> {
+                    throw new StorageException(ErrorCode.CORRUPT, missing);
+                });
     }
 
     /** Makes an instant restore continue from another store, and holds the backup there. */
@@ -316,13 +294,13 @@ public final class VolumeSources {
                         .filter(one -> one.label().equals(name))
                         .findFirst()
                         .orElseGet(() -> require(name));
-        if (source.state() != State.ENDED
-                && cluster.findVolume(source.volumeName())
-                        .filter(volume -> volume.labels().containsKey(Labels.RESTORING))
-                        .isPresent()) {
-            // With this label, a repeated restore would report the volume as complete.
+        if (source.state() != State.ENDED && cluster.findVolume(source.volumeName()).isPresent()) {
+            // With the second label, a repeated restore would report the volume as complete.
             cluster.submit(
-                    new Command.SetLabels(source.volumeName(), Map.of(), Set.of(Labels.RESTORING)),
+                    new Command.SetLabels(
+                            source.volumeName(),
+                            Map.of(MissingData.LABEL, MissingData.ABANDONED),
+                            Set.of(Labels.RESTORING)),
                     Answer.Volume.class);
         }
         cluster.submit(new Command.AbandonSource(source.row().volume()), Answer.Done.class);
