@@ -41,6 +41,9 @@ class Message:
     def string(self, number: int) -> str:
         return self._contents.get(number, [b""])[-1].decode()
 
+    def strings(self, number: int) -> list[str]:
+        return [content.decode() for content in self._contents.get(number, [])]
+
     def message(self, number: int) -> "Message":
         return Message(self._contents.get(number, [b""])[-1])
 

@@ -131,6 +131,24 @@ def failover_of_controller(release: Release) -> None:
         wait(f"{VICTIM} has no mount of a volume", lambda: not volume_mounts(VICTIM))
 
 
+@scenario
+def fence_stays(release: Release) -> None:
+    """When it starts, the attacher compares its attachments with the driver's publications."""
+    with applications(release) as apps:
+        apps.claim("fenced", volumeMode="Block")
+        apps.start("fenced", "fenced", NODES[0])
+        apps.await_running("fenced")
+        claim = release.api.get("persistentvolumeclaims/fenced", "default")
+        volume = claim["spec"]["volumeName"]
+        release.ashlar("volume", "unpublish", volume)
+        move_controller(release, NODES[1])
+        apps.claim("later")
+        apps.start("later", "later", NODES[0])
+        apps.await_running("later")
+        check(f"node:{NODES[0]}" not in release.ashlar("volume", "show", volume),
+              "the attacher has published the volume again")
+
+
 def check_stayed(apps: Applications, pod: Object) -> None:
     now = apps.pod(pod["metadata"]["name"])
     check(field(now, "metadata.uid") == pod["metadata"]["uid"] and is_ready(now)

@@ -31,7 +31,7 @@ def archives(names: list[str], real: pathlib.Path | None) -> list[pathlib.Path]:
 
 
 def start_snapshot_controller(real: pathlib.Path | None, logs: pathlib.Path) -> None:
-    if real:
+    if real and (real / "snapshot-controller").exists():
         run("kubectl", "apply", "--server-side", "-f", real / "crds")
         run("kubectl", "wait", "--for=condition=Established", "--timeout=5m", "crd", "--all")
         controller = [str(real / "snapshot-controller")]

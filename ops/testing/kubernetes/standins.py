@@ -24,7 +24,7 @@ FINER_ACCESS_MODES = ACCESS_MODES | {"ReadWriteOncePod": 6, "ReadWriteOnce": 7}
 UNITS = {"": 1, "k": 10**3, "M": 10**6, "G": 10**9,
          "Ki": 1 << 10, "Mi": 1 << 20, "Gi": 1 << 30, "Ti": 1 << 40}
 ACCESSIBILITY_CONSTRAINTS = 2
-PUBLISH_READONLY, SINGLE_NODE_MULTI_WRITER = 8, 13
+PUBLISH_READONLY, LIST_VOLUMES_PUBLISHED_NODES, SINGLE_NODE_MULTI_WRITER = 8, 10, 13
 CONTROLLER_CAPABILITIES = "Controller/ControllerGetCapabilities"
 # After these errors, the provisioner repeats a call even if its claim was deleted.
 NOT_FINAL = ("ABORTED", "CANCELLED", "DEADLINE_EXCEEDED", "UNAVAILABLE")
@@ -140,10 +140,18 @@ def provisioner(api: Api, driver: Driver, options: argparse.Namespace) -> None:
 
 
 def attacher(api: Api, driver: Driver, _: argparse.Namespace) -> None:
+    """Publishes again whatever ListVolumes omits, if the driver lists the published nodes."""
+    reconciles = driver.offers(CONTROLLER_CAPABILITIES, LIST_VOLUMES_PUBLISHED_NODES)
+
+    def is_listed(handle: str, node: str) -> bool:
+        return any(each.message(1).string(2) == handle and node in each.message(2).strings(1)
+                   for each in driver.call("Controller/ListVolumes").messages(1))
+
     def attach(attachment: Object) -> None:
         path, spec = f"volumeattachments/{name(attachment)}", attachment["spec"]
         deleted = field(attachment, "metadata.deletionTimestamp")
-        if field(attachment, "status.attached") and not deleted:
+        attached = field(attachment, "status.attached")
+        if attached and not deleted and not reconciles:
             return
         volume = api.get(f"persistentvolumes/{spec['source']['persistentVolumeName']}")["spec"]
         node = (api.get(f"csinodes/{spec['nodeName']}")["spec"]["drivers"] or [])[0]["nodeID"]
@@ -151,6 +159,8 @@ def attacher(api: Api, driver: Driver, _: argparse.Namespace) -> None:
         if deleted:
             driver.call("Controller/ControllerUnpublishVolume", *ids)
             api.patch(path, {"metadata": {"finalizers": []}})
+            return
+        if attached and is_listed(volume["csi"]["volumeHandle"], node):
             return
         api.patch(path, {"metadata": {"finalizers": [FINALIZER]}})
         read_only = (volume["csi"].get("readOnly", False)

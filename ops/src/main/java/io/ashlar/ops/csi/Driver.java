@@ -165,12 +165,17 @@ public final class Driver implements AutoCloseable {
             Claims claims = claims(cluster, keys, locks, further, stops);
             Sharing sharing = sharing(cluster, further, stops);
             new Volumes(cluster, zones, keys, locks, claims, sharing).addTo(methods);
-            new Publishing(cluster, locks, sharing).addTo(methods);
+            new Publishing(
+                            cluster,
+                            locks,
+                            sharing,
+                            further.kubernetes().map(DriverOptions.ApiServer::connect))
+                    .addTo(methods);
             Snapshots snapshots = new Snapshots(cluster, locks);
             snapshots.addTo(methods);
             new GroupSnapshots(cluster, snapshots, locks).addTo(methods);
             new SnapshotMetadata(cluster).addTo(methods);
-            new Listing(cluster, sharing).addTo(methods);
+            new Listing(cluster).addTo(methods);
             new VolumeReplication(cluster, locks).addTo(methods);
             methods.add(
                     "Controller/ControllerGetCapabilities",

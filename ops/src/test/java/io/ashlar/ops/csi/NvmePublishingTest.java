@@ -3,8 +3,10 @@ package io.ashlar.ops.csi;
 import static io.ashlar.ops.csi.CsiRequests.BLOCK;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
@@ -13,6 +15,10 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.ops.action.volume.VolumePublication;
+import io.ashlar.ops.csi.kubernetes.Kind;
+import io.ashlar.ops.csi.kubernetes.LostNode;
+import io.ashlar.ops.csi.message.ControllerCalls.Ability;
 import io.ashlar.ops.csi.message.ControllerCalls.Publish;
 import io.ashlar.ops.csi.message.ControllerCalls.Published;
 import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
@@ -23,6 +29,7 @@ import io.ashlar.ops.csi.publish.NvmeTarget;
 import io.ashlar.ops.csi.publish.Publishing;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
+import io.ashlar.ops.csi.service.ServiceCapabilities;
 import io.ashlar.ops.csi.service.Sharing;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
@@ -43,10 +50,12 @@ class NvmePublishingTest {
 
     private final Cluster cluster = new CsiCluster(MemoryCluster.withTwoVolumes(), Optional::empty);
     private final NvmePublications publications = new NvmePublications(cluster, NODE);
+    private final MemoryApi api = new MemoryApi();
     private final Methods methods = new Methods();
 
     NvmePublishingTest() {
-        new Publishing(cluster, new OperationLocks(), Sharing.NONE).addTo(methods);
+        new Publishing(cluster, new OperationLocks(), Sharing.NONE, Optional.of(api))
+                .addTo(methods);
     }
 
     private void listen(int port) {
@@ -104,6 +113,33 @@ class NvmePublishingTest {
         unpublish(Driver.nodeId("worker-1"));
 
         assertEquals(List.of(), cluster.volume("data").volume().publications().rows());
+    }
+
+    @Test
+    void aRepeatedCallDoesNotUndoTheFenceOfALostNode() {
+        listen(4420);
+        publish("data", NODE);
+        ObjectNode node = Kind.NODE.named("", "worker-1").newObject();
+        LostNode.mark(node);
+        node = api.create(Kind.NODE, node);
+        new VolumePublication(cluster, "data").fence(NODE);
+
+        assertEquals(Status.UNAVAILABLE, refusal("data", NODE));
+        assertEquals(Status.UNAVAILABLE, refusal("data+server", Driver.nodeId("worker-1")));
+        assertEquals(List.of(), cluster.volume("data").volume().publications().rows());
+
+        LostNode.unmark(node);
+        api.update(Kind.NODE, node);
+        assertEquals("data:3", publish("data", NODE).get("export"));
+    }
+
+    @Test
+    void theAttacherIsNotAskedToRestorePublications() {
+        int listVolumesPublishedNodes = 10;
+        assertFalse(
+                ServiceCapabilities.ofController()
+                        .abilities()
+                        .contains(Ability.of(listVolumesPublishedNodes)));
     }
 
     @Test

@@ -5,15 +5,12 @@ import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.VolumeSelection;
-import io.ashlar.metadata.model.Publications.Publication;
-import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.ops.csi.message.ControllerCalls.Known;
 import io.ashlar.ops.csi.message.ControllerCalls.ListVolumes;
 import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
@@ -22,7 +19,6 @@ import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.Requests;
-import io.ashlar.ops.csi.service.Sharing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +31,8 @@ public final class Listing {
     private static final String AFTER = "after:";
 
     private final ClusterCalls cluster;
-    private final Sharing sharing;
 
-    public Listing(ClusterCalls cluster, Sharing sharing) {
-        this.sharing = sharing;
+    public Listing(ClusterCalls cluster) {
         this.cluster = cluster;
     }
 
@@ -57,10 +51,9 @@ public final class Listing {
                                 true,
                                 VolumeSelection.ALL.after(place(request.from()), request.most()));
         Map<VolumeId, VolumeCondition> conditions = cluster.conditions(page);
-        Map<String, List<String>> shared = sharing.clients();
         List<Known> known = new ArrayList<>();
         for (int i = 0; i < page.volumes().size(); i++) {
-            known.add(known(page.volumes().get(i), page.healthOf(i), conditions, shared));
+            known.add(known(page.volumes().get(i), page.healthOf(i), conditions));
         }
         return new Volumes(known, page.next().isEmpty() ? "" : AFTER + page.next());
     }
@@ -78,18 +71,13 @@ public final class Listing {
         if (found.volumes().isEmpty() || !found.volumes().getFirst().name().equals(name)) {
             throw new CallFailure(Status.NOT_FOUND, "no volume '" + name + "'");
         }
-        return known(
-                found.volumes().getFirst(),
-                found.healthOf(0),
-                cluster.conditions(found),
-                sharing.clients());
+        return known(found.volumes().getFirst(), found.healthOf(0), cluster.conditions(found));
     }
 
     private static Known known(
             VolumeRow volume,
             Optional<VolumeHealth> health,
-            Map<VolumeId, VolumeCondition> conditions,
-            Map<String, List<String>> shared) {
+            Map<VolumeId, VolumeCondition> conditions) {
         return new Known(
                 Optional.of(
                         new Volume(
@@ -100,19 +88,11 @@ public final class Listing {
                                 List.of())),
                 Optional.of(
                         new Volume.Status(
-                                shared.getOrDefault(volume.name(), nodes(volume)),
                                 Optional.of(
                                         Optional.ofNullable(conditions.get(volume.id()))
                                                 .map(known -> condition(volume.policy(), known))
                                                 .orElseGet(() ->
                                                         condition(volume.policy(), health))))));
-    }
-
-    private static List<String> nodes(VolumeRow volume) {
-        return volume.publications().rows().stream()
-                .map(Publication::node)
-                .filter(node -> !node.equals(RewriteRow.NODE) && !node.equals(ReplicationRow.NODE))
-                .toList();
     }
 
     /** Describes the most severe fault that the number of mirrors does not show. */

@@ -2,6 +2,8 @@ package io.ashlar.ops.csi.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.csi.service.Identity;
 import java.util.Set;
 
@@ -20,6 +22,23 @@ public final class LostNode {
 
     public static boolean isMarked(JsonNode node) {
         return !Metadata.label(node, KEY).isEmpty();
+    }
+
+    public static boolean isMarked(Api api, String node) {
+        return api.get(Kind.NODE.named("", node)).filter(LostNode::isMarked).isPresent();
+    }
+
+    /**
+     * Refuses to publish to a marked node. The attacher repeats a call whose reply it has missed,
+     * also after a failover has fenced the node.
+     */
+    public static void requirePresent(Api api, String node) {
+        if (isMarked(api, node)) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "node '%s' is lost, and has not returned: it gets no volumes while it has the label %s"
+                            .formatted(node, KEY));
+        }
     }
 
     public static void mark(ObjectNode node) {

@@ -34,6 +34,6 @@ public record Volume(
     /** {@code VolumeCondition}: whether the volume has a problem. */
     public record Condition(@Field(1) boolean abnormal, @Field(2) String message) {}
 
-    /** {@code VolumeStatus}: the nodes that the volume is published to, and its condition. */
-    public record Status(@Field(1) List<String> nodes, @Field(2) Optional<Condition> condition) {}
+    /** {@code VolumeStatus}: the volume's condition. */
+    public record Status(@Field(2) Optional<Condition> condition) {}
 }

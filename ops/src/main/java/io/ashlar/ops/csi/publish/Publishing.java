@@ -6,6 +6,8 @@ import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.action.volume.VolumePublication;
+import io.ashlar.ops.csi.kubernetes.Api;
+import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls.Done;
 import io.ashlar.ops.csi.message.ControllerCalls.Publish;
@@ -42,8 +44,11 @@ public final class Publishing {
     private final ClusterCalls cluster;
     private final OperationLocks locks;
     private final Sharing sharing;
+    private final Optional<Api> kubernetes;
 
-    public Publishing(ClusterCalls cluster, OperationLocks locks, Sharing sharing) {
+    public Publishing(
+            ClusterCalls cluster, OperationLocks locks, Sharing sharing, Optional<Api> kubernetes) {
+        this.kubernetes = kubernetes;
         this.sharing = sharing;
         this.cluster = cluster;
         this.locks = locks;
@@ -107,6 +112,7 @@ public final class Publishing {
 
     private Published publishDirectly(
             String volume, String node, String name, Capability use, boolean readOnly) {
+        kubernetes.ifPresent(api -> LostNode.requirePresent(api, name));
         if (NodeNqn.isNodeId(node)) {
             return new Published(
                     new NvmePublications(cluster, node)

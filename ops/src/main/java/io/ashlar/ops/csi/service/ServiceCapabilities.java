@@ -19,7 +19,6 @@ public final class ServiceCapabilities {
     private static final int CLONE_VOLUME = 7;
     private static final int PUBLISH_READONLY = 8;
     private static final int EXPAND_VOLUME = 9;
-    private static final int LIST_VOLUMES_PUBLISHED_NODES = 10;
     private static final int VOLUME_CONDITION = 11;
     private static final int GET_VOLUME = 12;
     private static final int SINGLE_NODE_MULTI_WRITER = 13;
@@ -36,6 +35,10 @@ public final class ServiceCapabilities {
 
     private ServiceCapabilities() {}
 
+    /**
+     * Leaves out {@code LIST_VOLUMES_PUBLISHED_NODES}. With it, csi-attacher publishes a volume
+     * again to each node that the list omits, and so undoes a fence within a minute.
+     */
     public static ControllerCalls.Abilities ofController() {
         return of(
                 CREATE_DELETE_VOLUME,
@@ -47,7 +50,6 @@ public final class ServiceCapabilities {
                 CLONE_VOLUME,
                 PUBLISH_READONLY,
                 EXPAND_VOLUME,
-                LIST_VOLUMES_PUBLISHED_NODES,
                 VOLUME_CONDITION,
                 GET_VOLUME,
                 SINGLE_NODE_MULTI_WRITER,

@@ -2,7 +2,6 @@ package io.ashlar.ops.csi.service;
 
 import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -63,11 +62,6 @@ public interface Sharing {
      */
     default boolean unpublish(String volume, Optional<String> node) {
         return false;
-    }
-
-    /** Returns the ids of the nodes that may mount each volume that is shared now. */
-    default Map<String, List<String>> clients() {
-        return Map.of();
     }
 
     /** Grows the file system of a volume that has grown, if it is shared now. */

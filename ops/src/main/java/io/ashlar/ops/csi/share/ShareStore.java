@@ -158,7 +158,7 @@ public record ShareStore(
 
     /** Whether a failover has moved a node's pods, and the node has not yet cleaned up. */
     boolean isLost(String node) {
-        return api.get(Kind.NODE.named("", node)).filter(LostNode::isMarked).isPresent();
+        return LostNode.isMarked(api, node);
     }
 
     /** A pod that has no node yet will start with the current list. */

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.kubernetes.Kind;
+import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.nfs.MountOptions;
 import io.ashlar.ops.csi.nfs.NfsServer;
@@ -18,7 +19,6 @@ import io.ashlar.ops.csi.service.ProblemReports;
 import io.ashlar.ops.csi.service.Sharing;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -154,12 +154,7 @@ public final class Shares implements Sharing {
             }
             return withCurrentAddresses(share, node, known);
         }
-        // The attacher repeats the call for a node whose attachment a failover has not yet
-        // released.
-        if (store.isLost(node)) {
-            throw new StorageException(
-                    ErrorCode.UNAVAILABLE, "node '" + node + "' is lost, and has not returned");
-        }
+        LostNode.requirePresent(store.api(), node);
         List<String> addresses = addresses(node);
         if (addresses.isEmpty()) {
             throw new StorageException(
@@ -189,20 +184,6 @@ public final class Shares implements Sharing {
         boolean shared = store.revoke(volume, (name, _) -> node.orElse(name).equals(name));
         changing.add(volume); // a check may have run just before the change
         return shared;
-    }
-
-    @Override
-    public Map<String, List<String>> clients() {
-        Map<String, List<String>> clients = new HashMap<>();
-        for (ObjectNode configMap : store.configMaps()) {
-            attempt(() -> {
-                Share share = ShareStore.Stored.of(configMap).share();
-                clients.put(
-                        share.volume(),
-                        share.clients().values().stream().map(Share.Client::nodeId).toList());
-            });
-        }
-        return clients;
     }
 
     @Override

@@ -551,7 +551,7 @@ class NodeFailoverTest {
         enforced.set(shares.find("log").orElseThrow().version());
         pass(2);
         assertFalse(exists("web"));
-        assertEquals(Map.of("log", List.of("node:n2")), sharing.clients());
+        assertEquals(Set.of("n2"), shares.find("log").orElseThrow().clients().keySet());
         assertEquals(List.of("node:n3"), publishedTo("log"));
     }
 }

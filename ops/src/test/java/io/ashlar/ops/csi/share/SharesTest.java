@@ -109,14 +109,12 @@ class SharesTest {
                 Kind.PERSISTENT_VOLUME.named("", "static"),
                 "{'spec': {'storageClassName': 'gold', 'csi': {'driver': 'csi.ashlar.io', 'volumeHandle': 'data'}}}");
         assertEquals(publish("n1"), publish("n2"));
-        assertEquals(Map.of("data", List.of("node:n1", "node:n2")), shares.clients());
+        assertEquals(Set.of("n1", "n2"), share().clients().keySet());
         JsonNode volume = object(Kind.PERSISTENT_VOLUME);
         assertEquals(Optional.of("data+server"), PersistentVolumes.handle(volume));
         assertTrue(PersistentVolumes.failsOver(volume));
         assertEquals("Retain", volume.at("/spec/persistentVolumeReclaimPolicy").asText());
-        assertEquals(
-                "[\"dirsync\",\"commit=1\",\"noatime\"]",
-                volume.at("/spec/mountOptions").toString());
+        assertEquals("[\"dirsync\",\"commit=1\",\"noatime\"]", volume.at("/spec/mountOptions").toString());
         assertEquals("gold", object(Kind.CLAIM).at("/spec/storageClassName").asText());
         assertEquals(Map.of(), new KubernetesApi(api).bindings());
     }
@@ -154,7 +152,11 @@ class SharesTest {
 
     private Methods publishing() {
         Methods methods = new Methods();
-        new Publishing(new CsiCluster(cluster, Optional::empty), new OperationLocks(), shares)
+        new Publishing(
+                        new CsiCluster(cluster, Optional::empty),
+                        new OperationLocks(),
+                        shares,
+                        Optional.of(api))
                 .addTo(methods);
         return methods;
     }
