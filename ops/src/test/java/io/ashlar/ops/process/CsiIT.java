@@ -2,8 +2,10 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.csi.message.AccessMode;
@@ -68,6 +70,30 @@ class CsiIT {
                     "Controller/DeleteVolume", new ControllerCalls.OneVolume(volume), Done.class);
             cluster.ashlarFails("volume", "show", volume);
             assertFalse(driver.log().contains("SO_KEEPALIVE"), driver::log);
+        }
+    }
+
+    @Test
+    void aVolumeThatWasWrittenIsNotFormatted(LocalCluster cluster, @TempDir Path scratch) {
+        try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
+            String volume = create(driver, "pvc-written", 64 * MIB, EXT4);
+            byte[] data = "data".repeat(1024).getBytes(StandardCharsets.US_ASCII);
+            try (BulkClient client = cluster.attach("server-1", volume)) {
+                client.write(32 * MIB, data, 0, data.length);
+                client.flush();
+            }
+            String copy = create(driver, "pvc-clone", 64 * MIB, EXT4, Optional.of(of(volume)));
+            for (String each : List.of(volume, copy)) {
+                Map<String, String> told = publish(driver, each, "node-a", EXT4);
+                CallFailure refusal =
+                        assertThrows(
+                                CallFailure.class,
+                                () -> use(driver, each, told, driver.at("pod"), EXT4));
+                assertTrue(
+                        String.valueOf(refusal.getMessage()).contains("refusing to format"),
+                        refusal::getMessage);
+                unpublish(driver, each, "node-a");
+            }
         }
     }
 

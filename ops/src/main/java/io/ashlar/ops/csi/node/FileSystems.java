@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.mount.DiskContent;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Optional;
 final class FileSystems {
 
     private static final String XFS = "xfs";
+    private static final int XFS_IN_PROGRESS_OFFSET = 126;
     private static final int ERRORS_LEFT = 4;
 
     private static final Tool MOUNT = new Tool("mount", "mount");
@@ -26,11 +28,11 @@ final class FileSystems {
 
     private FileSystems() {}
 
-    /** Formats a blank device, or checks and repairs its existing file system. */
-    static void prepare(Path device, String type) {
+    /** Formats a device that was never written, or checks and repairs its file system. */
+    static void prepare(Path device, String type, FirstFormat first) {
         String has = DiskContent.type(device);
-        if (has.isEmpty()) {
-            make(device, type);
+        if (has.isEmpty() || (has.equals(XFS) && isUnfinishedXfs(device))) {
+            make(device, type, first);
         } else if (!has.equals(type)) {
             throw new StorageException(
                     ErrorCode.IN_USE,
@@ -40,14 +42,27 @@ final class FileSystems {
         }
     }
 
-    private static void make(Path device, String type) {
-        if (!DiskContent.isBlank(device)) {
-            throw new StorageException(
-                    ErrorCode.IN_USE,
-                    "the volume contains data but no known file system; refusing to format it. If it is new and its first formatting was interrupted, create the claim again");
+    /** mkfs.xfs writes its superblock first, with this flag. mkfs.ext4 writes its own last. */
+    private static boolean isUnfinishedXfs(Path device) {
+        try (InputStream superblock = Files.newInputStream(device)) {
+            superblock.skipNBytes(XFS_IN_PROGRESS_OFFSET);
+            return superblock.read() > 0;
+        } catch (IOException e) {
+            throw failure(device, e);
+        }
+    }
+
+    private static void make(Path device, String type, FirstFormat first) {
+        if (!first.wasInterrupted()) {
+            if (!DiskContent.isBlank(device) || first.hasData().getAsBoolean()) {
+                throw new StorageException(
+                        ErrorCode.IN_USE,
+                        "the volume contains data but no usable file system; refusing to format it. Repair or restore it, or use it with volumeMode Block");
+            }
+            first.begin();
         }
         if (type.equals(XFS)) {
-            new Tool("mkfs.xfs", "xfsprogs").run("-q", "-K", device.toString());
+            new Tool("mkfs.xfs", "xfsprogs").run("-q", "-f", "-K", device.toString());
         } else {
             new Tool("mkfs." + type, "e2fsprogs")
                     .run("-q", "-F", "-m", "0", "-E", "nodiscard", device.toString());

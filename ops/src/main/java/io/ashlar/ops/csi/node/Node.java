@@ -9,6 +9,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls.Done;
@@ -124,14 +126,20 @@ public final class Node {
                 () -> {
                     boolean fresh = disks.find(volume).isEmpty();
                     Path device = attached(row, export, request.published(), readOnly, staging);
-                    if (capability.mount().isEmpty()) {
-                        return new Done();
-                    }
+                    FirstFormat first =
+                            new FirstFormat(cluster, row, () -> hasData(volume, export));
                     try {
-                        reservations.during(
-                                volume, device, () -> mount(device, staging, capability, readOnly));
-                        if (!Names.isOfNfsServer(request.volume())) {
-                            showOnlyExport(device, staging, readOnly);
+                        if (capability.mount().isPresent()) {
+                            reservations.during(
+                                    volume,
+                                    device,
+                                    () -> mount(device, staging, capability, readOnly, first));
+                            if (!Names.isOfNfsServer(request.volume())) {
+                                showOnlyExport(device, staging, readOnly);
+                            }
+                        }
+                        if (!readOnly) {
+                            first.end();
                         }
                     } catch (StorageException | CallFailure e) {
                         if (fresh) {
@@ -141,6 +149,17 @@ public final class Node {
                     }
                     return new Done();
                 });
+    }
+
+    /** Asks over NBD however the volume is attached, because a device does not show its holes. */
+    private boolean hasData(String volume, String export) {
+        return SnapshotSource.hasData(
+                new BulkExport(
+                        cluster.servers(volume),
+                        export,
+                        cluster.access().tls(),
+                        () -> {},
+                        BulkExport.PATIENCE));
     }
 
     /** The kubelet does not unstage a volume whose staging has failed, so its device would stay. */
@@ -267,12 +286,13 @@ public final class Node {
                 .findAny();
     }
 
-    private static void mount(Path device, Path staging, Capability capability, boolean readOnly) {
+    private static void mount(
+            Path device, Path staging, Capability capability, boolean readOnly, FirstFormat first) {
         String type = type(capability);
         Optional<Mounted> existing = MountTable.read().at(staging);
         if (existing.isEmpty()) {
             if (!readOnly) {
-                FileSystems.prepare(device, type);
+                FileSystems.prepare(device, type, first);
             }
             List<String> flags = capability.mount().map(Capability.Mount::flags).orElse(List.of());
             FileSystems.mount(device, staging, type, flags, readOnly);

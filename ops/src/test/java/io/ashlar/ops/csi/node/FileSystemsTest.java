@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.mount.DiskContent;
+import io.ashlar.ops.testing.MemoryCluster;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -17,6 +19,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests formatting and repair on image files, which the tools treat like disks. */
 class FileSystemsTest {
@@ -25,6 +29,20 @@ class FileSystemsTest {
 
     @TempDir private Path directory;
     private Path disk = Path.of("");
+
+    private final MetadataRequests metadata = MetadataRequests.over(MemoryCluster.withTwoVolumes());
+    private boolean allocated;
+    private final FirstFormat first =
+            new FirstFormat(metadata, metadata.volume("data").volume(), () -> allocated);
+
+    private void prepare(String type) {
+        FileSystems.prepare(disk, type, first);
+    }
+
+    private void assertRefused(String type) {
+        assertEquals(
+                ErrorCode.IN_USE, assertThrows(StorageException.class, () -> prepare(type)).code());
+    }
 
     @BeforeEach
     void make() throws IOException {
@@ -48,15 +66,42 @@ class FileSystemsTest {
         for (long at : new long[] {100, SIZE - 100}) {
             write(at, 1);
             byte[] before = Files.readAllBytes(disk);
-            StorageException refusal =
-                    assertThrows(StorageException.class, () -> FileSystems.prepare(disk, "ext4"));
+            StorageException refusal = assertThrows(StorageException.class, () -> prepare("ext4"));
             assertEquals(ErrorCode.IN_USE, refusal.code());
             assertEquals(-1, Arrays.mismatch(before, Files.readAllBytes(disk)));
             write(at, 0);
         }
-        FileSystems.prepare(disk, "ext4");
+        prepare("ext4");
         assertTrue(outputOf("dumpe2fs", "-h", disk.toString()).contains("clean"));
         assertFalse(DiskContent.isBlank(disk));
+    }
+
+    @Test
+    void aDiskWithDataOnlyInItsMiddleIsNotFormatted() throws IOException {
+        write(SIZE / 2, 1);
+        allocated = true;
+        assertRefused("ext4");
+        assertTrue(DiskContent.isBlank(disk));
+        assertFalse(first.wasInterrupted());
+    }
+
+    /** Erases the magic number of ext4, or sets the flag with which mkfs.xfs begins. */
+    @ParameterizedTest
+    @CsvSource({"ext4, 1080, 0", "xfs, 126, 1"})
+    void aFormatIsRepeatedOnlyUntilTheVolumeIsStaged(String type, long at, int unfinished)
+            throws IOException {
+        write((300 << 20) - 1, 0);
+        prepare(type);
+        allocated = true;
+        write(at, unfinished);
+
+        prepare(type);
+        first.end();
+        prepare(type);
+        assertEquals(type, DiskContent.type(disk));
+
+        write(at, unfinished);
+        assertRefused(type);
     }
 
     @Test
@@ -68,10 +113,10 @@ class FileSystemsTest {
 
     @Test
     void errorsAreRepairedBeforeMounting() {
-        FileSystems.prepare(disk, "ext4");
+        prepare("ext4");
         outputOf("debugfs", "-w", "-R", "set_super_value state 2", disk.toString());
         assertTrue(outputOf("dumpe2fs", "-h", disk.toString()).contains("with errors"));
-        FileSystems.prepare(disk, "ext4");
+        prepare("ext4");
         assertFalse(outputOf("dumpe2fs", "-h", disk.toString()).contains("with errors"));
     }
 }
