@@ -184,7 +184,9 @@ def restore_into_new_cluster(release: Release) -> None:
         wait("the cancelled restore has left no volume",
              lambda: "pvc-" not in release.ashlar("volume", "list"))
 
-        restore(release, "db", "db", "1Gi")
+        apps.claim("db", "1Gi", storageClassName="frequent")
+        apps.await_warning("persistentvolumeclaims", "db", "restore-from=db@")
+        run("kubectl", "annotate", "pvc", "db", "csi.ashlar.io/restore-from=db")
         apps.start("after", "db", NODES[1])
         apps.await_warning("persistentvolumeclaims", "db", "is in progress", "% of 400MiB")
         delete_controller()

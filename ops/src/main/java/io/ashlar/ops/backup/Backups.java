@@ -251,14 +251,16 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Lists all readable backups with their labels, the oldest of each volume first.
+     * Lists the readable backups of one volume or of all with their labels, the oldest of each
+     * volume first.
      *
      * @param problems receives the volume and a description of each damaged backup, and of each
      *     volume whose backups have another key
      */
-    public List<LabelledBackup> listLabelled(BiConsumer<String, String> problems) {
+    public List<LabelledBackup> listLabelled(
+            Optional<String> volume, BiConsumer<String, String> problems) {
         List<LabelledBackup> all = new ArrayList<>();
-        for (VolumeStore store : stores(Optional.empty()).toList()) {
+        for (VolumeStore store : stores(volume).toList()) {
             try {
                 Roots roots = Roots.read(store);
                 roots.unreadable()

@@ -7,6 +7,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.Rpc;
 import io.ashlar.ops.csi.claim.ClaimMonitor;
 import io.ashlar.ops.csi.claim.Claims;
+import io.ashlar.ops.csi.claim.EarlierBackups;
 import io.ashlar.ops.csi.claim.Kubernetes;
 import io.ashlar.ops.csi.claim.KubernetesApi;
 import io.ashlar.ops.csi.claim.Restores;
@@ -254,7 +255,12 @@ public final class Driver implements AutoCloseable {
             stops.add(Thread.ofVirtual().name("claim-monitor").start(monitor::repeat)::interrupt);
         });
         return new Claims(
-                cluster, kubernetes, options.store(), options.allowedRestores(), restores);
+                cluster,
+                kubernetes,
+                options.store(),
+                options.allowedRestores(),
+                restores,
+                new EarlierBackups(cluster, options.restoreWait()));
     }
 
     private static List<String> attachedVolumes(NodeOptions node) {

@@ -44,10 +44,12 @@ public final class ClaimBackups {
     public static ClaimBackups read(Backups backups, Consumer<String> warnings) {
         Set<String> damaged = new HashSet<>();
         List<LabelledBackup> all =
-                backups.listLabelled((volume, problem) -> {
-                    damaged.add(volume);
-                    warnings.accept(problem);
-                });
+                backups.listLabelled(
+                        Optional.empty(),
+                        (volume, problem) -> {
+                            damaged.add(volume);
+                            warnings.accept(problem);
+                        });
         return new ClaimBackups(all, damaged);
     }
 

@@ -15,6 +15,7 @@ import io.ashlar.ops.action.NamedStores;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.action.volume.VolumeDeletion;
+import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
 import io.ashlar.ops.csi.message.Volume.Range;
 import io.ashlar.ops.csi.service.ClusterCalls;
@@ -43,6 +44,9 @@ public final class Claims {
     /** The owner of the temporary claim that Velero's data mover fills. */
     private static final String VELERO_DOWNLOAD = "DataDownload";
 
+    /** The owner of the claim of an ephemeral volume, which is meant to start empty. */
+    private static final String EPHEMERAL_OWNER = "Pod";
+
     /**
      * What remains to be done after {@link #prepare}.
      *
@@ -56,6 +60,7 @@ public final class Claims {
     private final Optional<BackupStoreAccess> store;
     private final Set<String> allowedRestores;
     private final Restores restores;
+    private final EarlierBackups earlier;
     private final VolumeSchedules schedules;
 
     public Claims(
@@ -63,7 +68,9 @@ public final class Claims {
             Optional<Kubernetes> kubernetes,
             Optional<BackupStoreAccess> store,
             Set<String> allowedRestores,
-            Restores restores) {
+            Restores restores,
+            EarlierBackups earlier) {
+        this.earlier = earlier;
         this.cluster = cluster;
         this.kubernetes = kubernetes;
         this.store = store;
@@ -82,9 +89,14 @@ public final class Claims {
                 name.flatMap(given -> kubernetes.flatMap(api -> api.claimOf(volume, given)));
         Optional<RestoreSource> source = claim.flatMap(found -> sourceOf(volume, found, wanted));
         if (source.isPresent()) {
+            earlier.forget(volume);
             restore(volume, name.orElseThrow(), source.get(), planned, wanted, policy);
         } else {
             restores.discard(volume); // the claim may have been deleted
+            claim.filter(found -> wouldStartEmptyUnasked(volume, found, wanted))
+                    .ifPresentOrElse(
+                            found -> requireNoBackup(volume, found, planned),
+                            () -> earlier.forget(volume));
         }
         if (kubernetes.isPresent() && claim.isEmpty()) {
             requireExisting(volume, name);
@@ -93,6 +105,52 @@ public final class Claims {
         String storageClass = claim.map(Kubernetes.Claim::storageClass).orElse("");
         Map<String, String> labels = name.map(known -> known.labels(storageClass)).orElse(Map.of());
         return new Prepared(source, () -> schedules.set(volume, labels, planned));
+    }
+
+    private boolean wouldStartEmptyUnasked(
+            String volume, Kubernetes.Claim claim, CreateVolume wanted) {
+        return wanted.source().isEmpty()
+                && !claim.ownerKinds().contains(VELERO_DOWNLOAD)
+                && !claim.ownerKinds().contains(EPHEMERAL_OWNER)
+                && !"true".equals(claim.annotations().get(RestoreSource.START_EMPTY))
+                && cluster.findVolume(volume).isEmpty();
+    }
+
+    /**
+     * A manifest that is applied again after a loss must not start its application without its
+     * data. An unreadable store stops only the claims whose class makes backups.
+     */
+    private void requireNoBackup(String volume, Kubernetes.Claim claim, ClassSchedules planned) {
+        Optional<Backup> found;
+        try {
+            found =
+                    planned.store()
+                            .map(new NamedStores(cluster.access())::resolve)
+                            .flatMap(from -> earlier.newest(volume, claim.name(), from));
+        } catch (StorageException e) {
+            String message =
+                    "cannot find out whether claim '%s' has backups: %s"
+                            .formatted(claim.name(), e.getMessage());
+            if (planned.backups().isEmpty()) {
+                warn(claim, "BackupsUnknown", message + ". It gets an empty volume");
+                return;
+            }
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    "%s. Correct that, or annotate the claim with %s=true for an empty volume"
+                            .formatted(message, RestoreSource.START_EMPTY));
+        }
+        if (found.isPresent()) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    "claim '%s' has a backup from an earlier volume. Annotate the claim with %s=%s@%s to restore it, or with %s=true for an empty volume"
+                            .formatted(
+                                    claim.name(),
+                                    RestoreSource.ANNOTATION,
+                                    claim.name().name(),
+                                    found.get().name(),
+                                    RestoreSource.START_EMPTY));
+        }
     }
 
     /**
@@ -119,11 +177,15 @@ public final class Claims {
             String message =
                     "the annotation '%s' is ignored, because the claim gets its content from its dataSource or from Velero"
                             .formatted(RestoreSource.ANNOTATION);
-            try {
-                kubernetes.ifPresent(api -> api.warn(claim, "RestoreIgnored", message));
-            } catch (StorageException e) {
-                LOG.warn("claim '{}': {} (no event: {})", claim.name(), message, e.getMessage());
-            }
+            warn(claim, "RestoreIgnored", message);
+        }
+    }
+
+    private void warn(Kubernetes.Claim claim, String reason, String message) {
+        try {
+            kubernetes.ifPresent(api -> api.warn(claim, reason, message));
+        } catch (StorageException e) {
+            LOG.warn("claim '{}': {} (no event: {})", claim.name(), message, e.getMessage());
         }
     }
 

@@ -18,6 +18,9 @@ public record RestoreSource(ClaimName claim, Optional<String> backup) {
 
     static final String ANNOTATION = "csi.ashlar.io/restore-from";
 
+    /** With the value {@code true}, a claim gets an empty volume although its name has backups. */
+    static final String START_EMPTY = "csi.ashlar.io/start-empty";
+
     private static final Pattern FORM =
             Pattern.compile("(?:([a-z0-9-]{1,63})/)?([a-z0-9.-]{1,253})(?:@([\\w.@-]{1,300}))?");
 
@@ -29,7 +32,7 @@ public record RestoreSource(ClaimName claim, Optional<String> backup) {
      */
     static Optional<RestoreSource> of(Kubernetes.Claim target, Set<String> allowed) {
         for (String key : target.annotations().keySet()) {
-            if (!key.equals(ANNOTATION)
+            if (!Set.of(ANNOTATION, START_EMPTY).contains(key)
                     && key.matches("(?i)(csi\\.)?ashlar\\.io/.*|restore-from")) {
                 throw Requests.invalid(
                         "annotation '%s' is unknown; a restore needs '%s'"

@@ -66,6 +66,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClaimsTest {
 
     private static final String STORE = "/no/such/store";
+    private static final String START_EMPTY = RestoreSource.START_EMPTY + "=true";
     private static final String SCHEDULES =
             "snapshotEvery=1h snapshotKeep=24 backupEvery=1d backupAt=02:00 backupKeep=2 backupKeepWeekly=4 backupDrillEvery=1w";
 
@@ -89,6 +90,7 @@ class ClaimsTest {
     private final Restores restores =
             new Restores(
                     cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ofMinutes(1));
+    private final EarlierBackups earlier = new EarlierBackups(cluster, Duration.ofMinutes(1));
     private final Path account;
     private final FakeApiServer api;
     private final Kubernetes kubernetes;
@@ -145,7 +147,8 @@ class ClaimsTest {
                         Optional.of(kubernetes),
                         store,
                         Set.of("prod:shop", "shop:test"),
-                        restores);
+                        restores,
+                        earlier);
         new Volumes(
                         cluster,
                         new Zones(cluster, false),
@@ -240,7 +243,7 @@ class ClaimsTest {
     @Test
     void aClassNamesItsOwnStoreAndUsesTheControllersKey() {
         store = Optional.of(new BackupStoreAccess(STORE, Optional.of(Path.of("/keys/backup"))));
-        create("1", claim("1", "", "backupEvery=1d backupStore=s3://bucket/gold/"));
+        create("1", claim("1", START_EMPTY, "backupEvery=1d backupStore=s3://bucket/gold/"));
         assertEquals("s3://bucket/gold", catalog.job().task().store());
         assertEquals("/keys/backup", catalog.job().task().keyFile());
     }
@@ -674,6 +677,47 @@ class ClaimsTest {
         create("1", parameters);
 
         assertEquals(32 << 20, volume("pvc-1").sizeBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", SCHEDULES})
+    void aClaimWhoseNameHasABackupStartsEmptyOnlyIfItAsksTo(
+            String parameters, @TempDir Path directory) {
+        store = Optional.of(new BackupStoreAccess(directory.toString(), Optional.empty()));
+        create("0", claim("0", "", parameters));
+        SampleBackups.createLabelled(directory, new ClaimName("shop", "db").labels("gold"));
+        String backup =
+                store.get()
+                        .use(cluster.access(), _ -> {}, all -> all.list(Optional.empty()))
+                        .getLast()
+                        .name();
+        create("0", claim("0", "", parameters)); // a repeated call
+        create("2", api.claim("other", "db", "2", Map.of(), pairs("mirrors=1 " + parameters)));
+        commands.clear();
+
+        assertRefused(
+                Status.FAILED_PRECONDITION,
+                "restore-from=db@" + backup,
+                claim("1", "", parameters));
+
+        create("1", claim("1", START_EMPTY, parameters));
+        Map<String, String> ephemeral = claim("3", "", parameters);
+        api.ownedClaim("3", "Pod", Map.of());
+        create("3", ephemeral);
+        assertTrue(exists("pvc-1") && exists("pvc-3"));
+    }
+
+    @Test
+    void aStoreWithAnotherKeyStopsOnlyTheClaimsOfClassesWithBackups(@TempDir Path directory)
+            throws IOException {
+        SampleBackups.createLabelled(directory, new ClaimName("shop", "db").labels("gold"));
+        Path key = Files.writeString(account.resolve("key"), "0123456789".repeat(4));
+        store = Optional.of(new BackupStoreAccess(directory.toString(), Optional.of(key)));
+
+        assertRefused(Status.FAILED_PRECONDITION, "another key", claim("1", "", SCHEDULES));
+
+        create("1", claim("1", "", ""));
+        assertEquals("BackupsUnknown", api.events.getFirst().get("reason").asText());
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.csi.Cluster;
 import io.ashlar.ops.csi.CsiRequests;
 import io.ashlar.ops.csi.claim.Claims;
+import io.ashlar.ops.csi.claim.EarlierBackups;
 import io.ashlar.ops.csi.claim.Restores;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
 import io.ashlar.ops.csi.message.ControllerCalls.Expand;
@@ -54,7 +55,14 @@ class VolumesTest {
     VolumesTest() {
         Restores restores =
                 new Restores(cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ZERO);
-        Claims claims = new Claims(cluster, Optional.empty(), Optional.empty(), Set.of(), restores);
+        Claims claims =
+                new Claims(
+                        cluster,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Set.of(),
+                        restores,
+                        new EarlierBackups(cluster, Duration.ZERO));
         new Volumes(
                         cluster,
                         new Zones(cluster, false),
