@@ -15,7 +15,7 @@ from shared_root import LIMIT, background
 from stage import Stage
 
 SERVICE, ROUTER = "10.96.0.5", "10.9.0.1"
-SERVER_EXT4 = encode((2, encode((1, "ext4"), (2, "dirsync,commit=1"))), (3, encode((1, WRITER))))
+SERVER_EXT4 = encode((2, encode((1, "ext4"), (2, "dirsync"))), (3, encode((1, WRITER))))
 ASHLAR = parts.OPS / "bin" / "ashlar"
 
 
@@ -102,8 +102,11 @@ class ServerNode:
              (1, self._id), (2, f"node:{self.name}"))
 
     def serve(self, share: "Share") -> None:
-        self._server = self._start("nfs", *self.inside(), "env", f"TMPDIR={self._home}", ASHLAR,
-                                   "csi-share", "--mount", self.mount, "--share", share.file)
+        run("cc", "-shared", "-fPIC", "-o", self._home / "libashlar_share.so",
+            parts.OPS / "image/ashlar_share.c")
+        self._server = self._start(
+            "nfs", *self.inside(), "env", f"TMPDIR={self._home}", f"LD_LIBRARY_PATH={self._home}",
+            ASHLAR, "csi-share", "--mount", self.mount, "--share", share.file)
         self._router.direct_service_to(self.address)
         self.await_version(share)
 
@@ -127,7 +130,7 @@ class ServerNode:
             status = run(*self.inside(), "cat", f"/proc/{pid}/status")
             return int(status.partition("RssAnon:")[2].split()[0]) >> 10
 
-        return {"Ganesha": of("^ganesha.nfsd"), "csi-share": of("java .* csi-share")}
+        return {"Ganesha": of("ganesha.nfsd -F"), "csi-share": of("java .* csi-share")}
 
     def die(self) -> None:
         """No client gets a reset, and the page cache is lost."""

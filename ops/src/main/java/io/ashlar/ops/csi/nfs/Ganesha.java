@@ -27,19 +27,29 @@ final class Ganesha implements AutoCloseable {
     private static final String STARTED = "NFS SERVER INITIALIZED";
     private static final String RELOADED = "Reread exports complete";
 
-    /** Ganesha goes on without an export that it cannot create or update. */
+    /** The image builds it from {@code ashlar_share.c}. */
+    private static final String LIBRARY = "libashlar_share.so";
+
+    /**
+     * Ganesha goes on without an export that it cannot create or update, and without the library.
+     */
     private static final Pattern FAILED =
-            Pattern.compile(":(CONFIG|EXPORT) :(CRIT|MAJ) :| :FATAL :");
+            Pattern.compile(":(CONFIG|EXPORT) :(CRIT|MAJ) :| :FATAL :|cannot be preloaded");
 
     private static final String EXITED = "it has exited";
 
     private final Process process;
     private final BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();
 
+    /** Whether the program is Debian 12's version 4, and not the later one of the image. */
+    static boolean isVersion4() {
+        return new Tool("ganesha.nfsd", "nfs-ganesha-vfs").run("-v").contains("Release = V4.");
+    }
+
     /** Starts the process. */
-    Ganesha(Path config) {
+    Ganesha(Path config, ShareLayout layout) {
         try {
-            process =
+            ProcessBuilder builder =
                     new ProcessBuilder(
                                     "ganesha.nfsd",
                                     "-F",
@@ -49,8 +59,10 @@ final class Ganesha implements AutoCloseable {
                                     config.toString(),
                                     "-p",
                                     config + ".pid")
-                            .redirectErrorStream(true)
-                            .start();
+                            .directory(layout.home().toFile())
+                            .redirectErrorStream(true);
+            builder.environment().put("LD_PRELOAD", LIBRARY);
+            process = builder.start();
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.UNAVAILABLE,

@@ -4,7 +4,7 @@ import io.ashlar.common.crypt.Sha256;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 
-/** Writes the configuration of NFS-Ganesha 4. */
+/** Writes the configuration of NFS-Ganesha. */
 final class GaneshaConfig {
 
     /** A client that is silent for this long loses its locks. */
@@ -18,8 +18,10 @@ final class GaneshaConfig {
     /**
      * Linux reclaims its state only from a server with the same owner and scope, and takes two
      * servers with one owner for the same. Minor version 0 is for libnfs, which has no other.
+     * Versions after 4 would exit without a capability that the pod lacks, and would open a gRPC
+     * port for administration.
      */
-    static String of(Share share, Path export, Path recovery) {
+    static String of(Share share, Path export, Path recovery, boolean version4) {
         String owner =
                 "ashlar-" + Sha256.ofText(share.volume()).substring(0, 16) + "-" + share.id();
         return """
@@ -31,7 +33,9 @@ final class GaneshaConfig {
             Enable_UDP = false;
             Clustered = false;
             RPC_Max_Connections = 10000;
+            %s
         }
+        %s
         NFS_KRB5 { Active_krb5 = false; }
         NFSv4 {
             Minor_Versions = 0, 1;
@@ -62,6 +66,8 @@ final class GaneshaConfig {
         """
                 .formatted(
                         NfsServer.PORT,
+                        version4 ? "" : "Allow_Set_Io_Flusher_Fail = true;",
+                        version4 ? "" : "GRPC { Grpc_Enable = false; }",
                         LEASE_SECONDS,
                         GRACE_SECONDS,
                         owner,

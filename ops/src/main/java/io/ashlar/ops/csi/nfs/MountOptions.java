@@ -51,13 +51,12 @@ public final class MountOptions {
     }
 
     /**
-     * The options of the server's file system. Ganesha does not sync directories, so without {@code
-     * dirsync} a failover would lose acknowledged files, and its records of the clients. Nor does
-     * it sync attributes, which {@code commit} does within a second.
+     * The options of the server's file system. Ganesha does not sync all directories, so without
+     * {@code dirsync} a failover would lose acknowledged files, and its records of the clients.
      */
     public static List<String> ofServer(List<String> options) {
         Stream<String> chosen = each(options).filter(option -> !OF_CLIENTS.contains(name(option)));
-        return Stream.concat(Stream.of("dirsync", "commit=1"), chosen).distinct().toList();
+        return Stream.concat(Stream.of("dirsync"), chosen).distinct().toList();
     }
 
     /** One entry may have several options. An SELinux context has commas within quotes. */

@@ -74,7 +74,7 @@ public final class NfsServer {
     private void serve() throws IOException, InterruptedException {
         Share share = read();
         layout.create();
-        Path config = Files.createTempFile("ganesha", ".conf");
+        Path config = Files.createTempFile("ganesha", ".conf").toAbsolutePath();
         try (ServerSocket status = new ServerSocket()) {
             while (true) {
                 share = runGanesha(share, config, status);
@@ -89,9 +89,11 @@ public final class NfsServer {
      */
     private Share runGanesha(Share first, Path config, ServerSocket status)
             throws IOException, InterruptedException {
-        Path recovery = RecoveryRecords.prepare(layout.recovery(), first);
-        Files.writeString(config, GaneshaConfig.of(first, layout.export(), recovery));
-        try (Ganesha ganesha = new Ganesha(config);
+        boolean version4 = Ganesha.isVersion4();
+        Path recovery = RecoveryRecords.prepare(layout, first, /* needsMarkers= */ !version4);
+        layout.spares().refill();
+        Files.writeString(config, GaneshaConfig.of(first, layout.export(), recovery, version4));
+        try (Ganesha ganesha = new Ganesha(config, layout);
                 IfEnded _ = new IfEnded(ganesha::close)) {
             ganesha.awaitStart();
             Share share = enforce(first);
@@ -101,9 +103,11 @@ public final class NfsServer {
             }
             while (true) {
                 ganesha.keepRunning(POLL_INTERVAL);
+                layout.spares().refill();
                 Share next = read();
                 if (next.version() > share.version()) {
-                    Files.writeString(config, GaneshaConfig.of(next, layout.export(), recovery));
+                    Files.writeString(
+                            config, GaneshaConfig.of(next, layout.export(), recovery, version4));
                     ganesha.reload();
                     if (RecoveryRecords.hasRemovedClient(recovery, share, next)) {
                         LOG.warn("a removed client may hold locks; restarting Ganesha");

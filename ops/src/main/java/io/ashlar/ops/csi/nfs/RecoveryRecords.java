@@ -5,9 +5,10 @@ import io.ashlar.common.file.FileTree;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares Ganesha's records of the clients that may reclaim their locks after a restart. A record
- * is an empty directory named {@code ADDRESS-(LENGTH:OWNER)}.
+ * is a directory named {@code ADDRESS-(LENGTH:OWNER)}.
  */
 final class RecoveryRecords {
 
@@ -25,6 +26,9 @@ final class RecoveryRecords {
 
     /** Ganesha moves the records here until its grace period ends. */
     static final String PREVIOUS = "previous";
+
+    /** Without this file in its record, a newer Ganesha refuses a client's reclaims. */
+    private static final String COMPLETE = "reclaim_complete";
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryRecords.class);
 
@@ -44,11 +48,16 @@ final class RecoveryRecords {
      *   <li>Each record is repeated for all addresses of its node. The server may see another
      *       address than its predecessor on another node did.
      *   <li>Those of an unfinished grace period become current. Ganesha would read them only once.
+     *   <li>If Ganesha {@code needsMarkers}, each gets one. Version 4 has written none, and would
+     *       ignore a record that has one.
      * </ul>
      *
-     * <p>The file system may be full, so only the repetitions take more space than was freed.
+     * <p>The file system may be full, so only the repetitions and markers take more space than was
+     * freed.
      */
-    static Path prepare(Path parent, Share share) throws IOException {
+    static Path prepare(ShareLayout layout, Share share, boolean needsMarkers) throws IOException {
+        Path parent = layout.recovery();
+        SpareDirectories spares = layout.spares();
         Path own = ShareLayout.directory(parent).resolve(Long.toString(share.id()));
         for (Path other : ShareLayout.entries(parent)) {
             if (!other.equals(own)) {
@@ -58,7 +67,7 @@ final class RecoveryRecords {
         Path current = ShareLayout.directory(ShareLayout.directory(own).resolve(CURRENT));
         List<Path> found = new ArrayList<>(ShareLayout.entries(current));
         found.addAll(ShareLayout.entries(ShareLayout.directory(own.resolve(PREVIOUS))));
-        Set<String> wanted = new HashSet<>();
+        Set<String> wanted = new LinkedHashSet<>();
         for (Path record : found) {
             List<String> names = variants(record.getFileName().toString(), share);
             if (names.isEmpty()) {
@@ -66,7 +75,7 @@ final class RecoveryRecords {
             } else {
                 Path kept = current.resolve(record.getFileName());
                 if (!Files.exists(kept)) {
-                    Files.move(record, kept);
+                    spares.withSpace(() -> Files.move(record, kept));
                 } else if (!kept.equals(record)) {
                     FileTree.delete(record);
                 }
@@ -75,10 +84,16 @@ final class RecoveryRecords {
         }
         try {
             for (String name : wanted) {
-                ShareLayout.directory(current.resolve(name));
+                Path record = spares.withSpace(() -> ShareLayout.directory(current.resolve(name)));
+                Path marker = record.resolve(COMPLETE);
+                if (!needsMarkers) {
+                    Files.deleteIfExists(marker);
+                } else if (!Files.exists(marker, LinkOption.NOFOLLOW_LINKS)) {
+                    spares.withSpace(() -> Files.createFile(marker));
+                }
             }
         } catch (IOException e) {
-            LOG.warn("a client with a new address may lose its locks: {}", Reason.of(e));
+            LOG.warn("a client may lose its locks: {}", Reason.of(e));
         }
         return own;
     }

@@ -18,7 +18,7 @@ public record ShareLayout(Path root) {
 
     private static final String HOME = ".ashlar-share";
 
-    private Path home() {
+    Path home() {
         return root.resolve(HOME);
     }
 
@@ -29,6 +29,10 @@ public record ShareLayout(Path root) {
 
     Path recovery() {
         return home().resolve("recovery");
+    }
+
+    SpareDirectories spares() {
+        return new SpareDirectories(home().resolve("spare"));
     }
 
     /**

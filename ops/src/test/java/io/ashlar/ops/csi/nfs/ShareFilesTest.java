@@ -59,8 +59,9 @@ class ShareFilesTest {
     }
 
     @Test
-    void aNodeMayReclaimFromEachOfItsAddressesAndNoOtherMay(@TempDir Path recovery)
-            throws IOException {
+    void aNodeMayReclaimFromEachOfItsAddressesAndNoOtherMay(@TempDir Path root) throws IOException {
+        ShareLayout layout = new ShareLayout(root);
+        Path recovery = layout.recovery();
         for (String record :
                 List.of(
                         "7/previous/::ffff:10.0.0.1" + OWNER,
@@ -70,7 +71,7 @@ class ShareFilesTest {
             Files.createDirectories(recovery.resolve(record));
         }
         for (int start = 0; start < 2; start++) {
-            assertEquals(recovery.resolve("7"), RecoveryRecords.prepare(recovery, share));
+            assertEquals(recovery.resolve("7"), RecoveryRecords.prepare(layout, share, false));
             assertEquals(
                     List.of(
                             "7",
@@ -83,10 +84,11 @@ class ShareFilesTest {
     }
 
     @Test
-    void onlyARemovedNodeThatStillHasStateCallsForARestart(@TempDir Path recovery)
-            throws IOException {
+    void onlyARemovedNodeThatStillHasStateCallsForARestart(@TempDir Path root) throws IOException {
+        ShareLayout layout = new ShareLayout(root);
+        layout.create();
         Share both = share.with("n2", "node:n2", false, List.of("10.0.0.2"));
-        Path own = RecoveryRecords.prepare(recovery, both);
+        Path own = RecoveryRecords.prepare(layout, both, false);
         Files.createDirectory(own.resolve("clients/::ffff:10.0.0.1" + OWNER));
         assertFalse(RecoveryRecords.hasRemovedClient(own, both, share));
         assertTrue(

@@ -114,7 +114,7 @@ class SharesTest {
         assertEquals(Optional.of("data+server"), PersistentVolumes.handle(volume));
         assertTrue(PersistentVolumes.failsOver(volume));
         assertEquals("Retain", volume.at("/spec/persistentVolumeReclaimPolicy").asText());
-        assertEquals("[\"dirsync\",\"commit=1\",\"noatime\"]", volume.at("/spec/mountOptions").toString());
+        assertEquals("[\"dirsync\",\"noatime\"]", volume.at("/spec/mountOptions").toString());
         assertEquals("gold", object(Kind.CLAIM).at("/spec/storageClassName").asText());
         assertEquals(Map.of(), new KubernetesApi(api).bindings());
     }

@@ -1,0 +1,1 @@
+"""Tests the NFS server of a shared volume with single requests."""
