@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,9 +166,18 @@ public final class Shares implements Sharing {
         return share.with(node, nodeId, readOnly, addresses);
     }
 
+    /** The addresses from which a node may reach a server; empty if its own are unknown. */
     private List<String> addresses(String node) {
-        return metadata.ask(new Query.ShowNode(node, List.of()), Answer.NodeState.class)
-                .addresses();
+        List<String> own =
+                metadata.ask(new Query.ShowNode(node, List.of()), Answer.NodeState.class)
+                        .addresses();
+        if (own.isEmpty()) {
+            return own;
+        }
+        Stream<String> joined =
+                store.api().get(Kind.NODE.named("", node)).stream()
+                        .flatMap(object -> OvnJoinAddresses.of(object, own).stream());
+        return Stream.concat(own.stream(), joined).toList();
     }
 
     /** A new leader knows no addresses until the next heartbeat. */

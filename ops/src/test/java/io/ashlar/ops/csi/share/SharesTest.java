@@ -119,6 +119,36 @@ class SharesTest {
         assertEquals(Map.of(), new KubernetesApi(api).bindings());
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    node-gateway-router-lrp-ifaddrs | {"default":{"ipv4":"100.99.0.4/16","ipv6":"fd97::4/64"},"tenant":{"ipv4":"100.65.0.4/16"}} | 10.0.0.1 | 100.99.0.4 fd97::4
+                    node-gateway-router-lrp-ifaddr  | {"ipv4":"100.64.0.5/16"}  | 10.0.0.1   | 100.64.0.5
+                    node-gateway-router-lrp-ifaddr  | {"ipv4":"*"}              | 10.0.0.1   | ''
+                    node-gateway-router-lrp-ifaddrs | {"default":               | 10.0.0.1   | ''
+                    node-id                         | 260                       | 10.0.0.1   | 100.64.1.4 fd98::104
+                    node-id                         | 260                       | 100.66.0.2 | fd98::104
+                    node-id                         | 260                       | fd98:0:0:7::2 | 100.64.1.4
+                    node-id                         | -1                        | 10.0.0.1   | ''
+                    """)
+    void aNodeOfOvnIsAlsoAdmittedFromItsJoinAddresses(
+            String annotation, String value, String own, String joined) {
+        heartbeat("n1", own);
+        ObjectNode node = api.put(Kind.NODE.named("", "n1"), "{}");
+        Metadata.annotations(node).put("k8s.ovn.org/" + annotation, value);
+        api.update(Kind.NODE, node);
+
+        publish("n1");
+        heartbeat("n1"); // as with a new leader
+        shares.checkAll();
+
+        assertEquals(
+                Set.of((own + " " + joined).strip().split(" ", -1)),
+                Set.copyOf(Objects.requireNonNull(share().clients().get("n1")).addresses()));
+    }
+
     @Test
     void aNodeIsUnpublishedOnlyWhenTheServerRefusesIt() {
         publish("n1");
