@@ -79,6 +79,16 @@ record ClassSchedules(
         requireWith(parameters, List.of(SNAPSHOT_EVERY), SNAPSHOT_KEEP);
         requireWith(parameters, BACKUP_OPTIONS, BACKUP_EVERY);
         Optional<String> location = value(parameters, BACKUP_STORE, ClassSchedules::location);
+        if (parameters.containsKey(BACKUP_EVERY)
+                && location.filter(given -> !ObjectNames.isValid(given)).isPresent()
+                && defaultStore
+                        .map(BackupStoreAccess::location)
+                        .filter(ObjectNames::isValid)
+                        .isPresent()) {
+            throw invalid(
+                    "the backups in '%s' would not be encrypted, because the controller's store is a registered one: register this one too with 'ashlar store add', and give its name as '%s'"
+                            .formatted(location.orElseThrow(), BACKUP_STORE));
+        }
         Optional<BackupStoreAccess> store =
                 location.filter(ObjectNames::isValid)
                         .map(name -> registered(stores.get(), name))

@@ -248,6 +248,15 @@ class ClaimsTest {
         assertEquals("/keys/backup", catalog.job().task().keyFile());
     }
 
+    @Test
+    void aClassCannotBackUpWithoutAKeyBesideARegisteredStore() {
+        store = Optional.of(new BackupStoreAccess("main", Optional.empty()));
+        assertRefused(
+                Status.INVALID_ARGUMENT,
+                "would not be encrypted",
+                claim("1", "", "backupEvery=1d backupStore=s3://bucket/gold"));
+    }
+
     private List<JobRow> jobs(String volume) {
         return cluster.ask(new Query.ListJobs(List.of(volume(volume).id())), Answer.Jobs.class)
                 .jobs();
