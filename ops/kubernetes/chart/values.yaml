@@ -11,10 +11,16 @@ image:
   # The names of Secrets with registry credentials.
   pullSecrets: []
 
+# Admits clients without credentials: any pod that reaches a server can then read and change all volumes.
+# It implies share.trustedNetwork. In mode cluster, it also turns TLS off, unless tls.secretName is set.
+trustedNetwork: false
+
 tls:
-  # A Secret with tls.crt, tls.key and ca.crt. Enables mutual TLS between the daemons, and for NBD where servers require it.
+  # A Secret with tls.crt, tls.key and ca.crt, for mutual TLS with the daemons.
+  # Default in mode cluster: ashlar-credentials, which the chart creates.
   secretName: ""
-  # A Secret with sealing.key, which encrypts the secrets in the mapping tables. It needs 'secretName'.
+  # A Secret with sealing.key, which encrypts the secrets in the mapping tables. It needs TLS.
+  # Default: ashlar-credentials, if that has the certificate.
   sealingKeySecretName: ""
 
 masterKey:
@@ -80,7 +86,7 @@ node:
   # nvme: the kernel's NVMe over TCP driver. In mode cluster, the servers then also listen for NVMe on port 4420.
   attach: kernel
   # How nodes authenticate with 'attach: nvme': none, dhchap or tls. Only tls encrypts, and it needs tlshd on each node.
-  # Both need tls.sealingKeySecretName.
+  # Both need a sealing key. In mode cluster, none needs trustedNetwork.
   nvmeAuth: none
   # Runs 'modprobe nbd' or 'modprobe nvme-tcp' when the node plugin starts, unless 'attach' is fuse.
   loadModule: true
@@ -116,6 +122,9 @@ failover:
 # A change applies to a server when its pod is next created.
 share:
   enabled: true
+  # Such claims are refused until you set this. NFS admits nodes by their addresses, so a pod whose traffic is
+  # translated to a node's address can read and change the files.
+  trustedNetwork: false
   javaOptions: ""
   # A memory limit would also limit the page cache.
   resources:
@@ -134,8 +143,11 @@ backup:
   # The volume of a directory store, such as 'nfs: {server: nas, path: /backups}'. The runners and the controller
   # mount it at /mnt/backup, so all their nodes must see the same files.
   volume: {}
-  # A Secret with backup.key, the key file of the stores. Without it, backups are not encrypted.
+  # A Secret with backup.key, the key file of the stores. A directory or an S3 location needs it.
+  # Keep a copy elsewhere: the Secret is deleted with its namespace, and no backup can be restored without it.
   keySecretName: ""
+  # Allows stores without a key, here and in api.backupStores. Anyone who can read such a store can read the volumes.
+  unencrypted: false
   # A Secret with environment variables for S3, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
   credentialsSecretName: ""
   # Lets claims restore the backups of another namespace. For example: [{from: production, to: staging}]
@@ -171,7 +183,7 @@ api:
   serviceType: ClusterIP
   # The S3 backup stores that callers may name, such as 'offsite: s3://bucket/prefix'. They need a memory limit of 1536Mi.
   backupStores: {}
-  # A Secret with backup.key, the key file of these stores.
+  # A Secret with backup.key, the key file of these stores, which they need.
   backupKeySecretName: ""
   # Further entries of the container's 'env', such as S3 credentials from a Secret.
   env: []

@@ -147,6 +147,10 @@ class Writer:
 
     def stop_and_verify(self, node: str) -> None:
         """Reads the records on another node, so that none comes from a page cache."""
+        self.verify(node, self.stop())
+
+    def stop(self) -> str:
+        """Deletes the pod, and returns the number of its last record."""
         self.await_progress()
         self._applications.shell(self._name, "(sleep 1; touch /tmp/stop) >&- 2>&- &")
         self._applications.await_success(self._name)
@@ -155,7 +159,7 @@ class Writer:
         pause = max(later - earlier for earlier, later in zip(times, times[1:]))
         print(f"  {len(records)} records without an error; longest pause {pause:.1f} s", flush=True)
         self._applications.delete_pod(self._name)
-        self.verify(node, records[-1][1])
+        return records[-1][1]
 
     def verify(self, node: str, last_record: str) -> None:
         reader = f"{self._name}-reader"

@@ -29,7 +29,7 @@ from .api import Api
 from .release import IMAGE_ARCHIVE, Release, prepare_images
 from .scenarios import SCENARIOS
 
-for module in (".operations", ".failover", ".shares", ".backups"):
+for module in (".access", ".operations", ".failover", ".shares", ".backups"):
     importlib.import_module(module, __package__)  # adds its scenarios
 
 DEBIAN_PACKAGES = {

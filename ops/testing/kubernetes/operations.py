@@ -11,10 +11,11 @@ from . import page
 from .api import Object, field
 from .applications import Writer
 from .cluster import ENV, HOME, NODES, attempt, run
-from .release import CHART, NAMESPACE, Release, wait
+from .release import CHART, NAMESPACE, Release, image_version, wait
 from .scenarios import applications, scenario
 
 ROOT = CHART.parents[2]
+UPGRADE = ("helm", "upgrade", "ashlar", CHART, f"--namespace={NAMESPACE}")
 ZONE = "topology.csi.ashlar.io/zone"
 
 
@@ -141,26 +142,55 @@ def topology(release: Release) -> None:
     release.upgrade()
 
 
-@scenario
-def upgrade_from_release(release: Release) -> None:
-    """Installs the chart of the latest release with this image, and upgrades it under a writer."""
+def install_latest_release(release: Release, *options: str) -> None:
+    """Installs that release's chart with this image, whose daemons need consent to its ports."""
     builds = (ROOT / "ops/src/test/java/io/ashlar/ops/process/ReleasedBuild.java").read_text()
     commit, = re.findall(r'LATEST\("(\w+)"\)', builds)
-    archive = HOME / "released.tgz"
-    run("git", "-C", ROOT, "archive", "--prefix=ashlar/", f"--output={archive}",
+    archive, chart = HOME / "released.tar", HOME / "released"
+    run("git", "-C", ROOT, "archive", "--prefix=released/", f"--output={archive}",
         f"{commit}:{CHART.relative_to(ROOT)}")
-    version, = re.findall(r"^appVersion: (\S+)", (CHART / "Chart.yaml").read_text(), re.M)
-
+    run("tar", "-xf", archive, "-C", HOME)
+    for daemon in ("metadata", "server"):
+        run("sed", "-i", r"s/^\( *- \)--dir=.*/&\n\1--trusted-network/",
+            chart / "templates" / f"{daemon}.yaml")
     release.create_namespace()
-    run("helm", "uninstall", "ashlar", f"--namespace={NAMESPACE}", "--ignore-not-found")
-    wait("the chart's pods and volumes are deleted",
-         lambda: not release.pods() and not release.api.items("persistentvolumes"))
-    run(*(archive if word == CHART else word
-          for word in release.helm("install", f"--set=image.tag={version}")))
+    release.uninstall()
+    run(*(chart if word == CHART else word
+          for word in release.helm("install", f"--set=image.tag={image_version()}", *options)))
+
+
+@scenario
+def upgrade_from_release(release: Release) -> None:
+    """The release has TLS. Its nodes attach without it, until the servers demand it."""
+    install_latest_release(release, "--set=tls.secretName=tls")
     with applications(release) as apps:
         writer = Writer(apps, NODES[1])
-        upgrade = ("helm", "upgrade", "ashlar", CHART, f"--namespace={NAMESPACE}")
-        run(*upgrade, "--reuse-values", "--dry-run=server")
-        run(*upgrade, "--reset-then-reuse-values")
+        run(*UPGRADE, "--reuse-values", "--dry-run=server")
+        run(*UPGRADE, "--reset-then-reuse-values")
         release.await_ready()
         writer.stop_and_verify(NODES[2])
+    release.uninstall()
+
+
+@scenario
+def upgrade_without_tls(release: Release) -> None:
+    """Upgrades the latest release with its default values, and then turns TLS on."""
+    def state() -> object:
+        return (run("helm", "history", "ashlar", f"--namespace={NAMESPACE}"),
+                [pod["metadata"]["uid"] for pod in release.pods()])
+
+    install_latest_release(release)
+    with applications(release) as apps:
+        writer, before = Writer(apps, NODES[1]), state()
+        for values in ("--reuse-values", "--reset-then-reuse-values"):
+            refused = attempt(*UPGRADE, values)
+            check(refused.returncode != 0 and "set trustedNetwork=true" in refused.stderr,
+                  f"the upgrade must ask for consent: {refused.stderr}")
+        check(state() == before, "the refused upgrade has changed the release")
+        run(*UPGRADE, "--reset-then-reuse-values", "--set=trustedNetwork=true")
+        release.await_ready()
+        last_record = writer.stop()
+        wait("the volume is detached", lambda: not release.api.items("volumeattachments"))
+        release.uninstall()
+        release.install()
+        writer.verify(NODES[2], last_record)

@@ -25,11 +25,16 @@ VALUES = {
     "mode": "cluster", "metadata": {"nodes": NODES}, "node": {"attach": "fuse"},
     "server": {"nodes": [{"node": node, "devices": ["disk=256GiB"]} for node in NODES]},
     "image": {"pullPolicy": "Never"},
-    "tls": {"secretName": "tls"}, "masterKey": {"secretName": "master-key"}}
+    "masterKey": {"secretName": "master-key"}}
 
 
 def wait(what: str, condition: Callable[[], object]) -> None:
     await_true(what, condition, interval=0.3)
+
+
+def image_version() -> str:
+    version, = re.findall(r"^appVersion: (\S+)", (CHART / "Chart.yaml").read_text(), re.M)
+    return str(version)
 
 
 def prepare_images(real_sidecars: pathlib.Path | None, logs: pathlib.Path) -> None:
@@ -46,9 +51,11 @@ class Release:
         self.api = api
         (HOME / "values.json").write_text(json.dumps(VALUES))
         self._values = [f"--values={file}" for file in (HOME / "values.json", *value_files)]
+        self.settings: list[str] = []  # further options of each Helm command
 
     def helm(self, verb: str, *options: str) -> list[object]:
-        return ["helm", verb, "ashlar", CHART, f"--namespace={NAMESPACE}", *self._values, *options]
+        return ["helm", verb, "ashlar", CHART, f"--namespace={NAMESPACE}", *self._values,
+                *self.settings, *options]
 
     def create_namespace(self) -> None:
         if not self.api.get(f"namespaces/{NAMESPACE}"):
@@ -77,6 +84,12 @@ class Release:
     def upgrade(self, *settings: str) -> None:
         run(*self.helm("upgrade", *(f"--set={setting}" for setting in settings)))
         self.await_ready()
+
+    def uninstall(self) -> None:
+        """Keeps the data, the claims and the Secrets."""
+        run("helm", "uninstall", "ashlar", f"--namespace={NAMESPACE}", "--ignore-not-found")
+        wait("the chart's pods and volumes are deleted", lambda: not self.pods() and not
+             self.api.items("persistentvolumes?labelSelector=app.kubernetes.io/name=ashlar"))
 
     def pods(self) -> list[Object]:
         """Returns the chart's pods, without the NFS servers."""

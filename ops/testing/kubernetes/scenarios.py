@@ -1,4 +1,4 @@
-"""The scenarios. All but 'manifests' leave the chart installed and ready, without claims."""
+"""The scenarios. Each leaves the chart ready and without claims, or not installed."""
 
 import contextlib
 import json
@@ -221,9 +221,7 @@ def reinstall(release: Release) -> None:
         wait("the volume is detached", lambda: not release.api.items("volumeattachments"))
         check_refused(release, "upgrade", "metadata.nodes={node-3,node-2,node-1}", "Keep the order")
         check_refused(release, "upgrade", "storageClass.parameters.mirrors=2", "StorageClass")
-        run("helm", "uninstall", "ashlar", f"--namespace={NAMESPACE}")
-        wait("the chart's pods and volumes are deleted",
-             lambda: not release.pods() and len(release.api.items("persistentvolumes")) == 1)
+        release.uninstall()
         check_refused(release, "install", "metadata.nodes={node-9}", "metadata.nodes[0]")
         release.install()
         apps.start("second", "data", NODES[1], "grep", "kept", "/data/file")

@@ -4,12 +4,14 @@ The machine's kernel may have no NFS client, so libnfs takes its place, in the n
 pods then never start, but the claims are published to their nodes.
 """
 
+import contextlib
 import json
 import pathlib
 import random
 import secrets
 import subprocess
 import time
+from collections.abc import Iterator
 
 from ..harness.processes import check
 from . import page
@@ -67,11 +69,33 @@ class Share:
         check(result.returncode != 0 and "NFS4ERR_" in result.stdout + result.stderr,
               f"the server does not refuse {node}: {result}")
 
+    def check_pod_is_refused(self, apps: Applications, node: str, file: str) -> None:
+        """Connects from the network of a new pod on the node, with a privileged port."""
+        apps.claim("unrelated")
+        apps.start("unrelated", "unrelated", node, "sleep", "999d")
+        apps.await_running("unrelated")
+        process = run("pgrep", "--exact", "--full", "sleep 999d").strip()
+        result = attempt("timeout", 5, "nsenter", "--net", f"--target={process}", "nfs-cat",
+                         f"nfs://{self._address}/share/{file}?version=4")
+        check(result.returncode != 0 and "NFS4ERR_" in result.stdout + result.stderr,
+              f"the server does not refuse a pod on {node}: {result}")
+
     def await_detached(self, node: str) -> None:
         wait(f"the claim is detached from {node}", lambda: not any(
             each["spec"]["nodeName"] == node
             and each["spec"]["source"]["persistentVolumeName"] == self.volume
             for each in self._api.items("volumeattachments")))
+
+
+@contextlib.contextmanager
+def sharing(release: Release) -> Iterator[Applications]:
+    """Like applications, with the consent that NFS needs."""
+    release.create_namespace()
+    release.settings = ["--set=share.trustedNetwork=true"]
+    run(*release.helm("upgrade", "--install"))
+    with applications(release) as apps:
+        yield apps
+    release.settings = []
 
 
 def check_nothing_is_left(release: Release) -> None:
@@ -91,7 +115,7 @@ def has_nfs_client() -> bool:
 
 @scenario
 def shares(release: Release) -> None:
-    with applications(release) as apps, service_addresses():
+    with sharing(release) as apps, service_addresses():
         run("kubectl", "apply", "-f", "-",
             stdin=page.manifests(page.MANUAL / "use/kubernetes-shares.md")[0])
         for node in NODES[:2]:
@@ -100,6 +124,7 @@ def shares(release: Release) -> None:
         content = share.write(NODES[0], "file")
         share.await_content(NODES[1], "file", content)
         share.check_refused(NODES[2], "file")
+        share.check_pod_is_refused(apps, NODES[0], "file")
         if has_nfs_client():
             apps.await_running(NODES[0])
         else:
@@ -166,7 +191,7 @@ def outlasts_an_upgrade(release: Release, share: Share, content: str) -> None:
 
 @scenario
 def share_errors(release: Release) -> None:
-    with applications(release) as apps:
+    with sharing(release) as apps:
         apps.create_class("xfs", {"csi.storage.k8s.io/fstype": "xfs"})
         apps.create_class("soft", {}, "soft")
         for name, cause in (("xfs", "must be ext4"), ("soft", "mount option 'soft'")):
@@ -192,7 +217,7 @@ def share_errors(release: Release) -> None:
 @scenario
 def full_share(release: Release) -> None:
     """The server starts without a free block: after a restart, and for the next first client."""
-    with applications(release) as apps, service_addresses():
+    with sharing(release) as apps, service_addresses():
         apps.claim("full", accessModes=MANY)
         apps.start("first", "full", NODES[0])
         share = Share(release, "full")
@@ -214,7 +239,7 @@ def full_share(release: Release) -> None:
 @scenario
 def share_failover(release: Release) -> None:
     """The lost node has the NFS server of a thin volume of 2 TiB, and one of its clients."""
-    with applications(release) as apps, service_addresses():
+    with sharing(release) as apps, service_addresses():
         victim = NODES[2]
         move_controller(release, NODES[1])
         release.upgrade("share.nodeSelector.nfs=allowed")
@@ -260,7 +285,7 @@ def many_shares(release: Release) -> None:
         release.api.delete("pods?labelSelector=app=ashlar-controller&gracePeriodSeconds=1",
                            NAMESPACE)
 
-    with applications(release) as apps:
+    with sharing(release) as apps:
         for first in range(0, CLAIMS, AT_ONCE):
             names = [f"shared-{number}" for number in range(first, first + AT_ONCE)]
             for number, name in enumerate(names):

@@ -187,9 +187,6 @@ Argument: that of ashlar.daemons, with the pod template's checksum.
   {{- $running := (lookup "v1" "ConfigMap" $namespace "ashlar").data }}
   {{- if and (eq $component "metadata") $running (lt 0 $ready) }}
     {{- $wanted := include "ashlar.environment" $.root | fromYaml }}
-    {{- if ne (hasKey $running "ASHLAR_TLS") (hasKey $wanted "ASHLAR_TLS") }}
-      {{- fail "tls.secretName cannot be set or cleared by an upgrade, because daemons with and without TLS cannot reach each other" }}
-    {{- end }}
     {{- if ne $running.ASHLAR_METADATA $wanted.ASHLAR_METADATA }}
       {{- fail (printf "clusterDomain cannot change, because the metadata peers are identified by their addresses: %s" $running.ASHLAR_METADATA) }}
     {{- end }}

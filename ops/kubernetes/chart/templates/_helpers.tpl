@@ -64,6 +64,33 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- toJson $servers }}
 {{- end }}
 
+{{- define "ashlar.generatedSecret" -}}
+ashlar-credentials
+{{- end }}
+
+{{/* The name of the Secret with the pods' certificate; empty without TLS. */}}
+{{- define "ashlar.tlsSecret" -}}
+{{- if .Values.tls.secretName }}
+  {{- .Values.tls.secretName }}
+{{- else if and (eq .Values.mode "cluster") (not .Values.trustedNetwork) }}
+  {{- include "ashlar.generatedSecret" . }}
+{{- end }}
+{{- end }}
+
+{{/* The name of the Secret with the sealing key; empty if there is none. */}}
+{{- define "ashlar.sealingSecret" -}}
+{{- if .Values.tls.sealingKeySecretName }}
+  {{- .Values.tls.sealingKeySecretName }}
+{{- else if eq (include "ashlar.tlsSecret" .) (include "ashlar.generatedSecret" .) }}
+  {{- include "ashlar.generatedSecret" . }}
+{{- end }}
+{{- end }}
+
+{{/* Not empty if the operator accepts NFS servers that admit clients by address. */}}
+{{- define "ashlar.sharesAreTrusted" -}}
+{{- if or .Values.trustedNetwork (.Values.share).trustedNetwork }}true{{ end }}
+{{- end }}
+
 {{/* The environment of all Ashlar containers: the data of the ConfigMap 'ashlar'. */}}
 {{- define "ashlar.environment" -}}
 {{- $addresses := .Values.metadata.addresses }}
@@ -71,7 +98,7 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
   {{- $addresses = append $addresses .address }}
 {{- end -}}
 ASHLAR_METADATA: {{ join "," $addresses | quote }}
-{{- if .Values.tls.secretName }}
+{{- if include "ashlar.tlsSecret" . }}
 ASHLAR_TLS: /etc/ashlar/tls
 {{- end }}
 {{- end }}
@@ -183,21 +210,21 @@ startupProbe:
 
 {{- define "ashlar.tlsVolume" -}}
 - name: tls
-  {{- if .Values.tls.sealingKeySecretName }}
+  {{- if include "ashlar.sealingSecret" . }}
   projected:
     defaultMode: 288 # 0440
     sources:
       - secret:
-          name: {{ .Values.tls.secretName | quote }}
+          name: {{ include "ashlar.tlsSecret" . | quote }}
           items:
             {{- include "ashlar.tlsItems" . | nindent 12 }}
       - secret:
-          name: {{ .Values.tls.sealingKeySecretName | quote }}
+          name: {{ include "ashlar.sealingSecret" . | quote }}
           items:
             - {key: sealing.key, path: sealing.key}
   {{- else }}
   secret:
-    secretName: {{ .Values.tls.secretName | quote }}
+    secretName: {{ include "ashlar.tlsSecret" . | quote }}
     defaultMode: 288 # 0440
     items:
       {{- include "ashlar.tlsItems" . | nindent 6 }}

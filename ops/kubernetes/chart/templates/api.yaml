@@ -85,7 +85,7 @@ spec:
             - name: https
               mountPath: /etc/ashlar/https
               readOnly: true
-            {{- if .Values.tls.secretName }}
+            {{- if include "ashlar.tlsSecret" . }}
             {{- include "ashlar.tlsMount" . | nindent 12 }}
             {{- end }}
             {{- if .Values.masterKey.secretName }}
@@ -104,7 +104,7 @@ spec:
             items:
               - {key: tls.crt, path: tls.crt}
               - {key: tls.key, path: tls.key}
-        {{- if .Values.tls.secretName }}
+        {{- if include "ashlar.tlsSecret" . }}
         {{- include "ashlar.tlsVolume" . | nindent 8 }}
         {{- end }}
         {{- if .Values.masterKey.secretName }}

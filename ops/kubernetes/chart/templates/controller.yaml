@@ -33,6 +33,9 @@ spec:
             - --service-account=/var/run/secrets/kubernetes.io/serviceaccount
             {{- if $share }}
             - --share-template=/etc/ashlar/share/pod.json
+            {{- if include "ashlar.sharesAreTrusted" . }}
+            - --trusted-network
+            {{- end }}
             {{- end }}
             {{- if $backup }}
             {{- include "ashlar.backupArguments" . | nindent 12 }}
@@ -57,7 +60,7 @@ spec:
               mountPath: /etc/ashlar/share
               readOnly: true
             {{- end }}
-            {{- if .Values.tls.secretName }}
+            {{- if include "ashlar.tlsSecret" . }}
             {{- include "ashlar.tlsMount" . | nindent 12 }}
             {{- end }}
             {{- if .Values.masterKey.secretName }}
@@ -135,7 +138,7 @@ spec:
         {{- with include "ashlar.backupVolumes" (list . true) | trim }}
         {{- nindent 8 . }}
         {{- end }}
-        {{- if .Values.tls.secretName }}
+        {{- if include "ashlar.tlsSecret" . }}
         {{- include "ashlar.tlsVolume" . | nindent 8 }}
         {{- end }}
         {{- if .Values.masterKey.secretName }}

@@ -101,7 +101,7 @@ spec:
           {{- end }}
           {{- include "ashlar.driverProbe" . | nindent 10 }}
           {{- include "ashlar.unprivileged" . | nindent 10 }}
-          {{- if .Values.tls.secretName }}
+          {{- if include "ashlar.tlsSecret" . }}
           volumeMounts:
             {{- include "ashlar.tlsMount" . | nindent 12 }}
       volumes:

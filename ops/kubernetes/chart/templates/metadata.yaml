@@ -21,6 +21,9 @@ spec:
         - --listen=0.0.0.0:10801
         - --dir=/var/lib/ashlar/metadata
         - --metrics=0.0.0.0:9500
+        {{- if not (include "ashlar.tlsSecret" .) }}
+        - --trusted-network
+        {{- end }}
       env:
         {{- include "ashlar.fieldVariable" (list "POD_NAME" "metadata.name") | nindent 8 }}
         # The heap follows the pod's settings, not the size of the node.
@@ -36,10 +39,10 @@ spec:
       volumeMounts:
         - name: data
           mountPath: /var/lib/ashlar
-        {{- if .Values.tls.secretName }}
+        {{- if include "ashlar.tlsSecret" . }}
         {{- include "ashlar.tlsMount" . | nindent 8 }}
         {{- end }}
-  {{- if .Values.tls.secretName }}
+  {{- if include "ashlar.tlsSecret" . }}
   volumes:
     {{- include "ashlar.tlsVolume" . | nindent 4 }}
   {{- end }}

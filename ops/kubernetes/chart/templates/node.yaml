@@ -120,7 +120,7 @@ spec:
               mountPath: /etc/ashlar/zones
               readOnly: true
             {{- end }}
-            {{- if .Values.tls.secretName }}
+            {{- if include "ashlar.tlsSecret" . }}
             {{- include "ashlar.tlsMount" . | nindent 12 }}
             {{- end }}
         - name: registrar
@@ -176,6 +176,6 @@ spec:
           hostPath:
             path: /lib/modules
         {{- end }}
-        {{- if .Values.tls.secretName }}
+        {{- if include "ashlar.tlsSecret" . }}
         {{- include "ashlar.tlsVolume" . | nindent 8 }}
         {{- end }}

@@ -49,7 +49,7 @@ spec:
           {{- include "ashlar.daemonProbes" . | nindent 10 }}
           {{- include "ashlar.unprivileged" . | nindent 10 }}
           volumeMounts:
-            {{- if .Values.tls.secretName }}
+            {{- if include "ashlar.tlsSecret" . }}
             {{- include "ashlar.tlsMount" . | nindent 12 }}
             {{- end }}
             {{- if (.Values.replication).secretName }}
@@ -60,7 +60,7 @@ spec:
             {{- end }}
             {{- include "ashlar.backupMounts" . | trim | nindent 12 }}
       volumes:
-        {{- if .Values.tls.secretName }}
+        {{- if include "ashlar.tlsSecret" . }}
         {{- include "ashlar.tlsVolume" . | nindent 8 }}
         {{- end }}
         {{- if (.Values.replication).secretName }}

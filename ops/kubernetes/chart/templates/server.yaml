@@ -27,15 +27,21 @@ spec:
         {{- if eq .Values.node.attach "nvme" }}
         - --nvme=0.0.0.0:4420
         - --advertise-nvme=$(POD_IP):4420
-        {{- if .Values.tls.sealingKeySecretName }}
+        {{- if not .Values.trustedNetwork }}
+        - --nvme-tls={{ eq .Values.node.nvmeAuth "tls" | ternary "required" "optional" }}
+        - --nvme-require-auth=on
+        {{- else if include "ashlar.sealingSecret" . }}
         {{- /* Nodes keep their paths during the change. Each then makes its own key required. */}}
         - --nvme-tls=optional
         {{- end }}
         {{- end }}
-        {{- if .Values.tls.secretName }}
-        {{- /* A certificate cannot name the pod's changing address. Backups use TLS. Nodes do not, so that their I/O outlasts the plugin. */}}
+        {{- if include "ashlar.tlsSecret" . }}
+        {{- /* A certificate cannot name the pod's changing address. */}}
         - --peer-tls-name=ashlar-server
-        - --nbd-tls=optional
+        - --nbd-tls={{ if .Values.trustedNetwork }}optional{{ else }}mutual{{ end }}
+        {{- end }}
+        {{- if .Values.trustedNetwork }}
+        - --trusted-network
         {{- end }}
         {{- if .Values.masterKey.secretName }}
         - --master-key=/etc/ashlar/keys/master.keys
@@ -69,7 +75,7 @@ spec:
         - name: options
           mountPath: /etc/ashlar/servers
           readOnly: true
-        {{- if .Values.tls.secretName }}
+        {{- if include "ashlar.tlsSecret" . }}
         {{- include "ashlar.tlsMount" . | nindent 8 }}
         {{- end }}
         {{- if .Values.masterKey.secretName }}
@@ -79,7 +85,7 @@ spec:
     - name: options
       configMap:
         name: ashlar-server
-    {{- if .Values.tls.secretName }}
+    {{- if include "ashlar.tlsSecret" . }}
     {{- include "ashlar.tlsVolume" . | nindent 4 }}
     {{- end }}
     {{- if .Values.masterKey.secretName }}

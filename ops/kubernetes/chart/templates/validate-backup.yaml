@@ -10,7 +10,7 @@
     {{- if and (hasPrefix "/" (toString $store)) (not $backup.volume) }}
       {{- fail (printf "%s is a directory, so it needs backup.volume" $name) }}
     {{- end }}
-    {{- if and $store (not (contains "/" (toString $store))) (not $.Values.tls.sealingKeySecretName) }}
+    {{- if and $store (not (contains "/" (toString $store))) (not (include "ashlar.sealingSecret" $)) }}
       {{- fail (printf "%s is the name of a registered store, so it needs tls.sealingKeySecretName" $name) }}
     {{- end }}
   {{- end }}
@@ -37,6 +37,9 @@
       {{- fail "backup.keySecretName cannot be set or cleared for a store that is in use, because its backups could not be restored: also set backup.store to a new directory or prefix" }}
     {{- end }}
   {{- end }}
+  {{- if and (contains "/" $backup.store) (not $backup.keySecretName) (not $backup.unencrypted) }}
+    {{- fail "without a key, anyone who can read the backup store can read the volumes. Set backup.keySecretName to a Secret with backup.key, and keep a copy of it outside the cluster. For a store that has unencrypted backups, set backup.unencrypted=true" }}
+  {{- end }}
 {{- else }}
   {{- range list "volume" "keySecretName" "credentialsSecretName" "allowRestore" }}
     {{- if get $backup . }}
@@ -46,6 +49,11 @@
   {{- if or $parameters.backupEvery $parameters.backupStore }}
     {{- fail "storageClass.parameters.backupEvery and backupStore need backup.store" }}
   {{- end }}
+{{- end }}
+
+{{- $api := .Values.api | default dict }}
+{{- if and $api.enabled $api.backupStores (not $api.backupKeySecretName) (not $backup.unencrypted) }}
+  {{- fail "without a key, anyone who can read api.backupStores can read the volumes. Set api.backupKeySecretName to a Secret with backup.key, and keep a copy of it outside the cluster. For stores that have unencrypted backups, set backup.unencrypted=true" }}
 {{- end }}
 
 {{- range $name, $_ := $parameters }}

@@ -84,11 +84,11 @@
   {{- end }}
 {{- end }}
 
-{{- if and $values.tls.sealingKeySecretName (not $values.tls.secretName) }}
+{{- if and $values.tls.sealingKeySecretName (not (include "ashlar.tlsSecret" .)) }}
   {{- fail "tls.sealingKeySecretName needs tls.secretName" }}
 {{- end }}
 {{- if has $values.node.nvmeAuth (list "dhchap" "tls") }}
-  {{- if not (and (eq $values.node.attach "nvme") $values.tls.sealingKeySecretName) }}
+  {{- if not (and (eq $values.node.attach "nvme") (include "ashlar.sealingSecret" .)) }}
     {{- fail "node.nvmeAuth needs node.attach=nvme and tls.sealingKeySecretName" }}
   {{- end }}
 {{- end }}

@@ -22,6 +22,7 @@ server:
   podAnnotations: {example.com/owner: storage}
 controller: {nodeSelector: {role: control}, javaOptions: -Xmx256m}
 node: {attach: fuse, maxVolumes: 100, trimEvery: 1d, kubeletDir: /var/lib/k0s/kubelet}
+share: {trustedNetwork: true}
 topology: {enabled: true}
 storageCapacity: {enabled: true}
 healthMonitor: {enabled: true}

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code ashlar csi} for claims, backups, shares, trims and host keys. */
@@ -71,8 +72,10 @@ final class CsiOptions {
             names = "--share-template",
             paramLabel = "FILE",
             description =
-                    "The pod template of the NFS servers, as JSON. With it, the controller serves ReadWriteMany file systems. It needs --service-account.")
+                    "The pod template of the NFS servers, as JSON. With it, the controller serves ReadWriteMany file systems. It needs --service-account and --trusted-network.")
     private Optional<Path> shareTemplate = Optional.empty();
+
+    @Mixin private final TrustedNetworkOption network = new TrustedNetworkOption();
 
     DriverOptions resolve(Mode mode, Map<String, String> environment) {
         if (shareTemplate.isPresent() && account.isEmpty()) {
@@ -107,7 +110,8 @@ final class CsiOptions {
                 shareTemplate.map(file ->
                         new DriverOptions.ShareOptions(
                                 new ServiceAccount(account.orElseThrow()).namespace(),
-                                podTemplate(file))));
+                                podTemplate(file),
+                                network.trusted)));
     }
 
     private static ObjectNode podTemplate(Path file) {

@@ -16,7 +16,7 @@ final class TrustedNetworkOption {
             names = NAME,
             description =
                     "Allows ports without authentication on addresses other than loopback. Anyone who can reach them has access.")
-    private boolean trusted;
+    boolean trusted;
 
     /** Whether a port without authentication may listen on this address. */
     boolean allows(HostPort address) {

@@ -278,7 +278,13 @@ public final class Driver implements AutoCloseable {
         DriverOptions.ShareOptions given = options.shares().get();
         ShareStore store =
                 new ShareStore(options.kubernetes().orElseThrow().connect(), given.namespace());
-        Shares shares = new Shares(cluster, store, given.podTemplate(), InstantSource.system());
+        Shares shares =
+                new Shares(
+                        cluster,
+                        store,
+                        given.podTemplate(),
+                        given.trustedNetwork(),
+                        InstantSource.system());
         stops.add(Thread.ofVirtual().name("shares").start(shares::repeat)::interrupt);
         return shares;
     }

@@ -57,6 +57,10 @@ public record DriverOptions(
         }
     }
 
-    /** The namespace and the pod template of the NFS servers. */
-    public record ShareOptions(String namespace, ObjectNode podTemplate) {}
+    /**
+     * The namespace and the pod template of the NFS servers.
+     *
+     * @param trustedNetwork whether the operator accepts that they admit clients by address
+     */
+    public record ShareOptions(String namespace, ObjectNode podTemplate, boolean trustedNetwork) {}
 }

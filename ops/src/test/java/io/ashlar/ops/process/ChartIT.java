@@ -2,16 +2,23 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.ops.cli.OptionsPage;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -275,11 +282,6 @@ class ChartIT {
             assertTrue(
                     find(objects, "ServiceMonitor", "ashlar").toString().contains("ashlar-runner"));
         }
-        // With certificates, runners insist on TLS, which the nodes cannot use.
-        assertTrue(
-                find(render(ALL_FEATURES, ALL_APIS), "StatefulSet", "ashlar-server")
-                        .toString()
-                        .contains("--nbd-tls=optional"));
         assertFalse(
                 render(DRIVER, s3, "--set=runner.replicas=0").toString().contains("ashlar-runner"));
     }
@@ -295,7 +297,7 @@ class ChartIT {
     @Test
     void attachingWithNvmeConfiguresTheNodesAndTheServers() {
         assertFalse(templates(render(CLUSTER)).toString().contains("nvme"));
-        List<JsonNode> objects = render(CLUSTER, "--set=node.attach=nvme");
+        List<JsonNode> objects = render(CLUSTER, "--set=node.attach=nvme,node.nvmeAuth=dhchap");
         String node = find(objects, "DaemonSet", "ashlar-node").toString();
         assertTrue(node.contains("--attach=nvme") && node.contains("modprobe nvme-tcp "), node);
         String server = find(objects, "StatefulSet", "ashlar-server").toString();
@@ -314,12 +316,84 @@ class ChartIT {
         JsonNode node = find(objects, "DaemonSet", "ashlar-node");
         JsonNode server = find(objects, "StatefulSet", "ashlar-server");
         assertTrue(node.toString().contains("--nvme-auth=tls"));
-        assertTrue(server.toString().contains("--nvme-tls=optional"));
         for (JsonNode each : List.of(node, server)) {
             assertEquals(
                     List.of("cert.pem", "key.pem", "ca.pem", "sealing.key"),
                     each.findValue("projected").findValuesAsText("path"));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    mode=cluster                              | --nbd-tls=mutual | '' | ''
+                    tls.secretName=own                        | --nbd-tls=mutual | '' | ''
+                    node.attach=nvme,node.nvmeAuth=tls        | --nvme-tls=required --nvme-require-auth=on --nbd-tls=mutual | '' | ''
+                    node.attach=nvme,node.nvmeAuth=dhchap     | --nvme-tls=optional --nvme-require-auth=on --nbd-tls=mutual | '' | ''
+                    share.trustedNetwork=true                 | --nbd-tls=mutual | '' | --trusted-network
+                    trustedNetwork=true,tls.secretName=own    | --nbd-tls=optional --trusted-network | '' | --trusted-network
+                    trustedNetwork=true,node.attach=nvme      | --trusted-network | --trusted-network | --trusted-network
+                    """)
+    void aPortAdmitsAnonymousClientsOnlyWithConsent(
+            String values, String server, String metadata, String controller) {
+        List<JsonNode> objects = render(CLUSTER, "--set=" + values);
+
+        assertEquals(server, accessOptions(find(objects, "StatefulSet", "ashlar-server")));
+        assertEquals(metadata, accessOptions(find(objects, "StatefulSet", "ashlar-metadata")));
+        assertEquals(controller, accessOptions(find(objects, "Deployment", "ashlar-controller")));
+        assertEquals(
+                metadata.isEmpty(),
+                find(objects, "ConfigMap", "ashlar").get("data").has("ASHLAR_TLS"));
+    }
+
+    private static String accessOptions(JsonNode workload) {
+        return words(workload.at("/spec/template/spec/containers/0/args")).stream()
+                .filter(word -> word.matches("--(nbd-tls|nvme-tls|nvme-require-auth|trusted).*"))
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void allPodsShareGeneratedCredentialsThatOutlastTheCluster() throws Exception {
+        List<JsonNode> objects = render(CLUSTER, "--namespace=storage");
+        JsonNode secret = find(objects, "Secret", "ashlar-credentials");
+        for (JsonNode pod : pods(objects)) {
+            JsonNode sources = pod.findValue("projected").get("sources");
+            assertEquals(
+                    Set.of("ashlar-credentials"), Set.copyOf(sources.findValuesAsText("name")));
+            for (JsonNode item : sources.findParents("key")) {
+                Files.write(
+                        scratch.resolve(item.get("path").asText()),
+                        secret.get("data").get(item.get("key").asText()).binaryValue());
+                Files.setPosixFilePermissions(
+                        scratch.resolve(item.get("path").asText()),
+                        PosixFilePermissions.fromString("rw-------"));
+            }
+        }
+
+        TlsFiles files = TlsFiles.in(scratch);
+        X509Certificate own;
+        try (InputStream pem = Files.newInputStream(scratch.resolve("cert.pem"))) {
+            own =
+                    (X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(pem);
+        }
+        files.trustManager().checkClientTrusted(new X509Certificate[] {own}, "EC");
+        assertEquals(
+                List.of(
+                        List.of(2, "ashlar-server"),
+                        List.of(2, "*.ashlar-metadata.storage.svc.cluster.local")),
+                List.copyOf(own.getSubjectAlternativeNames()));
+        long later = Instant.now().plus(Duration.ofDays(49 * 365)).toEpochMilli();
+        assertEquals(
+                List.of(true, true),
+                files.expiries().stream().map(each -> each.atMillis() > later).toList());
+        assertTrue(SealingKey.in(scratch).isPresent());
+        assertTrue(secret.get("immutable").asBoolean());
+        assertNotEquals(
+                secret.at("/data/tls.key"),
+                find(render(CLUSTER), "Secret", "ashlar-credentials").at("/data/tls.key"));
     }
 
     @Test
@@ -503,7 +577,8 @@ class ChartIT {
 
     @Test
     void theAdvisedMemoryOfTheApiExceedsItsHeapAndBuffers() throws IOException {
-        String api = "--set=api.enabled=true,api.secretName=web,api.backupStores.a=s3://bucket";
+        String api =
+                "--set=api.enabled=true,api.secretName=web,api.backupStores.a=s3://bucket,api.backupKeySecretName=key";
         String limit = "--set=api.resources.limits.memory=";
         int advised = number("limits.memory=(\\d+)Mi", notes(DRIVER, api, limit + "1.5G"));
         String launcher = Files.readString(Path.of("bin", "ashlar"));
@@ -559,6 +634,9 @@ class ChartIT {
                     driver  | node.trimEvery=daily                      | node.trimEvery
                     driver  | backup.store=s3://b,runner.resources.limits.memory=1Gi | 1280Mi
                     driver  | backup.store=s3://b,runner=null           | --reset-then-reuse-values
+                    driver  | backup.store=s3://b                       | backup.keySecretName
+                    cluster | node.attach=nvme                          | node.nvmeAuth
+                    driver  | api.enabled=true,api.secretName=web,api.backupStores.a=s3://b,api.resources=null | api.backupKeySecretName
                     driver  | api.enabled=true                          | api.secretName
                     driver  | api.backupStores.a=/var/backups           | api.backupStores
                     none    | mode=driver                               | metadata.addresses

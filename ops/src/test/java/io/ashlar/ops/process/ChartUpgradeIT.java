@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the chart's checks against what a cluster already has, with the real {@code helm} and a
@@ -32,7 +33,7 @@ class ChartUpgradeIT {
     private static final Path HELM = Path.of("target", "kubernetes-tools", "bin", "helm");
     private static final String UPGRADE = "--is-upgrade";
 
-    /** One metadata peer and five servers, all ready, with a master key and without TLS. */
+    /** One metadata peer and five servers, all ready, with a master key and TLS. */
     private static final String RUNNING =
             """
             apiVersion: v1
@@ -40,11 +41,24 @@ class ChartUpgradeIT {
             metadata: {name: ashlar}
             data:
               ASHLAR_METADATA: ashlar-metadata-0.ashlar-metadata.ashlar.svc.cluster.local:10801
+              ASHLAR_TLS: /etc/ashlar/tls
+            ---
+            apiVersion: v1
+            kind: Secret
+            metadata: {name: ashlar-credentials}
+            data: {tls.key: a2VwdA==}
             ---
             apiVersion: apps/v1
             kind: StatefulSet
             metadata: {name: ashlar-metadata}
-            spec: {replicas: 1}
+            spec:
+              replicas: 1
+              template:
+                spec:
+                  volumes:
+                    - name: tls
+                      projected:
+                        sources: [secret: {name: ashlar-credentials}, secret: {name: ashlar-credentials}]
             status: {readyReplicas: 1}
             ---
             apiVersion: apps/v1
@@ -136,7 +150,8 @@ class ChartUpgradeIT {
                     """
                     server.nodes={a,b,c}                   | would stop several of the 5 servers
                     metadata.nodes={a,b,c}                 | the chart cannot change that number
-                    tls.secretName=tls                     | tls.secretName cannot be set or cleared
+                    trustedNetwork=true                    | set tls.secretName=ashlar-credentials
+                    tls.secretName=own                     | set tls.sealingKeySecretName=ashlar-credentials
                     clusterDomain=other.test               | clusterDomain cannot change
                     masterKey.secretName=                  | masterKey.secretName cannot be cleared
                     storageClass.parameters.mirrors=2      | kubectl delete storageclass ashlar
@@ -167,10 +182,94 @@ class ChartUpgradeIT {
                 spec: {template: {spec: {containers: [{}, {args: ["--backup-store=s3://old", "%s"]}]}}}
                 """
                         .formatted(oldArgument));
-        String key = "--set=backup.keySecretName=" + newKey;
+        String key = "--set=backup.unencrypted=true,backup.keySecretName=" + newKey;
 
         assertRefused("a store that is in use", UPGRADE, key, "--set=backup.store=s3://old/");
         render(UPGRADE, key, "--set=backup.store=s3://new");
+    }
+
+    @Test
+    void anUpgradeKeepsTheGeneratedCredentials() throws IOException {
+        api.put(RUNNING.replace("metadata: {name: ashlar-credentials}", "metadata: {name: other}"));
+        assertRefused("the Secret ashlar-credentials is missing", UPGRADE);
+
+        api.put(RUNNING);
+        assertEquals(
+                ChartIT.parse("{tls.key: a2VwdA==}").getFirst(),
+                ChartIT.find(render(UPGRADE), "Secret", "ashlar-credentials").get("data"));
+    }
+
+    /** Its servers serve volumes even while no metadata peer is ready. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aReleaseWithoutTlsIsUpgradedOnlyWithConsent(int readyPeers) throws IOException {
+        api.put(RUNNING.replace("ASHLAR_TLS", "OTHER"));
+        putPeers("", readyPeers);
+
+        assertRefused("set trustedNetwork=true", UPGRADE);
+        assertFalse(render(UPGRADE, "--set=trustedNetwork=true").toString().contains("ASHLAR_TLS"));
+    }
+
+    @Test
+    void aReleaseWithItsOwnCertificateKeepsIt() throws IOException {
+        api.put(RUNNING);
+        putPeers("{name: tls, secret: {secretName: own}}", 1);
+
+        assertRefused("set tls.secretName=own", UPGRADE);
+        assertFalse(
+                render(UPGRADE, "--set=tls.secretName=own")
+                        .toString()
+                        .contains("ashlar-credentials"));
+    }
+
+    private void putPeers(String volumes, int ready) {
+        api.put(
+                """
+                apiVersion: apps/v1
+                kind: StatefulSet
+                metadata: {name: ashlar-metadata}
+                spec: {replicas: 1, template: {spec: {volumes: [%s]}}}
+                status: {readyReplicas: %s}
+                """
+                        .formatted(volumes, ready));
+    }
+
+    @Test
+    void serversRequireNvmeAuthenticationOnlyAfterTheNodesUseIt() throws IOException {
+        String plugins =
+                """
+                apiVersion: apps/v1
+                kind: DaemonSet
+                metadata: {name: ashlar-node}
+                spec: {template: {spec: {containers: [{args: [--attach=nvme, %s]}, {}]}}}
+                """;
+        String wanted = "--set=node.attach=nvme,node.nvmeAuth=tls";
+        String consent = "trustedNetwork=true,tls.secretName=ashlar-credentials";
+        api.put(RUNNING);
+        api.put(plugins.formatted(""));
+
+        assertRefused("First upgrade with " + consent, UPGRADE, wanted);
+        render(UPGRADE, wanted, "--set=" + consent);
+        api.put(plugins.formatted("--nvme-auth=tls"));
+        render(UPGRADE, wanted);
+    }
+
+    @Test
+    void existingSharedFileSystemsNeedConsent() throws IOException {
+        String volume =
+                """
+                apiVersion: v1
+                kind: PersistentVolume
+                metadata: {name: shared}
+                spec: {accessModes: [ReadWriteMany], volumeMode: %s, csi: {driver: csi.ashlar.io}}
+                """;
+        api.put(RUNNING);
+        api.put(volume.formatted("Block"));
+        render(UPGRADE);
+
+        api.put(volume.formatted("Filesystem"));
+        assertRefused("set share.trustedNetwork=true", UPGRADE);
+        render(UPGRADE, "--set=share.trustedNetwork=true");
     }
 
     @Test

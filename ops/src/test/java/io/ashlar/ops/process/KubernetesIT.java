@@ -17,7 +17,8 @@ class KubernetesIT {
     private static final Duration LIMIT = Duration.ofMinutes(45);
 
     /** {@code .ci/release} runs all scenarios. */
-    private static final List<String> SCENARIOS = List.of("manifests", "install", "examples");
+    private static final List<String> SCENARIOS =
+            List.of("manifests", "install", "examples", "closed");
 
     @Test
     void theChartServesPods() {

@@ -46,6 +46,7 @@ public final class Shares implements Sharing {
     private final ServerObjects servers;
     private final ServerHealth health;
     private final ProblemReports reports;
+    private final boolean trustedNetwork;
     private final InstantSource clock;
     private final VolumeLocks locks = new VolumeLocks();
 
@@ -55,21 +56,31 @@ public final class Shares implements Sharing {
     /** The volumes for which {@link #unlessShared} is in progress. */
     private final Set<String> beingPublished = ConcurrentHashMap.newKeySet();
 
+    /**
+     * Without {@code trustedNetwork}, no further node gets a share. The servers that run are kept
+     * until their last clients have left.
+     */
     public Shares(
             MetadataRequests metadata,
             ShareStore store,
             ObjectNode podTemplate,
+            boolean trustedNetwork,
             InstantSource clock) {
         this.metadata = metadata;
         this.store = store;
         this.servers = new ServerObjects(store, podTemplate);
         this.health = new ServerHealth(metadata, store, clock);
         this.reports = new ProblemReports(metadata);
+        this.trustedNetwork = trustedNetwork;
         this.clock = clock;
     }
 
     @Override
     public Optional<String> mountProblem(Capability.Mount mount) {
+        if (!trustedNetwork) {
+            return Optional.of(
+                    "a ReadWriteMany file system uses NFS without authentication, so a pod that can pose as a node could read it: if you accept that, set the chart's value share.trustedNetwork=true, or --trusted-network. Otherwise use volumeMode Block");
+        }
         return mount.fsType().equals("xfs")
                 ? Optional.of(
                         "a ReadWriteMany file system must be ext4, because the NFS file handles of xfs would not survive a failover")

@@ -530,7 +530,11 @@ class NodeFailoverTest {
     void theClientOfAShareStaysUntilTheNfsServerRefusesItsNode() {
         Shares sharing =
                 new Shares(
-                        metadata, shares, Metadata.JSON.createObjectNode(), InstantSource.system());
+                        metadata,
+                        shares,
+                        Metadata.JSON.createObjectNode(),
+                        true,
+                        InstantSource.system());
         Capability.Mount mount = new Capability.Mount("", List.of(), "");
         List.of("n1", "n2")
                 .forEach(node -> sharing.publish("log", node, "node:" + node, mount, false));

@@ -61,6 +61,7 @@ class SharesTest {
     private final ShareStore store =
             new ShareStore(api, "ashlar", _ -> enforced.get(), Duration.ZERO);
     private Instant now = Instant.now();
+    private boolean trustedNetwork = true;
     private Shares shares = controller("old");
 
     SharesTest() {
@@ -71,7 +72,8 @@ class SharesTest {
     private Shares controller(String image) {
         ObjectNode template = Metadata.JSON.createObjectNode();
         template.withArray("/spec/containers").addObject().put("image", image);
-        return new Shares(MetadataRequests.over(cluster), store, template, () -> now);
+        return new Shares(
+                MetadataRequests.over(cluster), store, template, trustedNetwork, () -> now);
     }
 
     private void heartbeat(String node, String... addresses) {
@@ -189,6 +191,32 @@ class SharesTest {
                         Optional.of(api))
                 .addTo(methods);
         return methods;
+    }
+
+    @Test
+    void withoutConsentNoNodeIsAddedButARunningServerIsKept() {
+        publish("n1");
+        trustedNetwork = false;
+        shares = controller("old");
+        Capability use =
+                new Capability(
+                        Optional.empty(),
+                        Optional.of(EXT4),
+                        Optional.of(new Capability.Access(AccessMode.MULTI_NODE_MULTI_WRITER)));
+        byte[] call =
+                Messages.encode(
+                        new ControllerCalls.Publish(
+                                "data", "node:n2", Optional.of(use), false, Map.of()));
+
+        RuntimeException refusal =
+                assertThrows(
+                        RuntimeException.class,
+                        () -> publishing().call("csi.v1.Controller/ControllerPublishVolume", call));
+
+        assertTrue(String.valueOf(refusal.getMessage()).contains("share.trustedNetwork=true"));
+        shares.checkAll();
+        assertEquals(Set.of("n1"), share().clients().keySet());
+        assertTrue(shares.unpublish("data", Optional.of("n1")));
     }
 
     @Test
