@@ -467,23 +467,14 @@ final class ExtentCoordinator implements Writes.Listener {
     private void corrupt(MirrorSession session, MirrorReply.Corrupt corrupt) {
         if (corrupt.id() == MirrorReply.Corrupt.UNASKED) {
             if (phase == Phase.ACTIVE && state.member(session)) {
-                scrubbed(session, corrupt);
+                repair.request(corrupt);
             }
         } else if (!reads.received(session, corrupt)) {
             eachResync(resync -> {
                 if (resync.received(corrupt)) {
-                    reads.repairBlocks(session, corrupt); // from another member, if there is one
+                    repair.request(corrupt); // from another member, if there is one
                 }
             });
-        }
-    }
-
-    /** Without snapshots, only current versions matter, and their repair needs no page lock. */
-    private void scrubbed(MirrorSession member, MirrorReply.Corrupt found) {
-        if (state.snapshots()) {
-            repair.request(found);
-        } else {
-            reads.repairBlocks(member, found);
         }
     }
 

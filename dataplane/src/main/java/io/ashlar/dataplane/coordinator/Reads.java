@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.common.block.BlockRange;
-import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.message.MirrorReply;
@@ -34,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reads {
 
-    private static final int MAX_REPAIRS = 64;
-
     /**
      * The penalty, when a mirror is chosen, for one on which a read has timed out. It exceeds any
      * number of reads in flight.
@@ -48,9 +44,6 @@ final class Reads {
 
     /** Reads in flight to a mirror, by request id. */
     private final Map<Long, PendingRead> sent = new HashMap<>();
-
-    /** Blocks that are being read for a repair; at most {@link #MAX_REPAIRS}. */
-    private final Set<Long> repairing = new HashSet<>();
 
     /** Reads in flight to the origin. */
     private final Set<PendingRead> inheriting = new HashSet<>();
@@ -323,8 +316,9 @@ final class Reads {
     /**
      * Sends good blocks to the mirrors whose copies were corrupt. A repair cannot overwrite a newer
      * write. If the write arrives first, the block no longer has the seq that the repair names, and
-     * the mirror ignores the repair. Otherwise the write overwrites the repair. Inherited blocks
-     * are not repaired, because they would then count as changed.
+     * the mirror ignores the repair. Otherwise the write overwrites the repair. An inherited block
+     * would then count as changed, so it is left to {@link VersionRepair}, to which the mirror
+     * reports it.
      */
     private void repair(PendingRead read) {
         read.eachRepair((mirror, block, seq, payload) -> {
@@ -335,48 +329,6 @@ final class Reads {
                 state.repair(session, new MirrorRequest.Repair(block, seq, payload));
             }
         });
-    }
-
-    /**
-     * Repairs a member's corrupt blocks by reading each from another member, like a client read.
-     * Blocks beyond {@code MAX_REPAIRS} are skipped, and will be reported again.
-     */
-    void repairBlocks(MirrorSession session, MirrorReply.Corrupt found) {
-        for (int i = 0; i < found.bad().length && repairing.size() < MAX_REPAIRS; i++) {
-            long block = found.bad()[i];
-            if (repairing.add(block)) {
-                PendingRead read =
-                        PendingRead.ofBlocks(new BlockRange(block, 1), new RepairReply(block));
-                read.corruptAt(
-                        session.mirror(),
-                        new MirrorReply.Corrupt(
-                                found.id(), new long[] {block}, new long[] {found.seqs()[i]}));
-                submit(read);
-            }
-        }
-    }
-
-    /**
-     * Completes a read that was issued only to repair a block, and discards its data. A block that
-     * is corrupt on every mirror stays corrupt, and will be reported again.
-     */
-    private final class RepairReply implements Reply<Payload> {
-
-        private final long block;
-
-        RepairReply(long block) {
-            this.block = block;
-        }
-
-        @Override
-        public void done(Payload payload) {
-            repairing.remove(block);
-        }
-
-        @Override
-        public void failed(ErrorCode code, String message) {
-            repairing.remove(block);
-        }
     }
 
     /** Reissues the reads of a session that has ended. */

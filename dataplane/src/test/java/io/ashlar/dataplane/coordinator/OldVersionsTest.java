@@ -84,6 +84,18 @@ final class OldVersionsTest {
         assertEquals(List.of("2 9", "2 9"), List.of(block.on(A), block.on(B)));
     }
 
+    /** A repair with data would end a clone's inheritance of the block. */
+    @Test
+    void aCloneGetsBackABlockThatItNeverWrote() {
+        use(CoordinatorFixture.cloneOf(new InheritanceTest()));
+        block.listNothing();
+        block.put(A, "9!");
+        block.put(B, "0");
+        block.serve(200);
+        scrub(A);
+        assertEquals("0", block.on(A));
+    }
+
     @Test
     void versionsBehindADamagedBlockMapAreRestored() {
         given("8? 9", "2 5 9");

@@ -63,6 +63,11 @@ final class ScriptedBlock {
         }
     }
 
+    /** The mirrors list no block as changed. */
+    void listNothing() {
+        changed.clear();
+    }
+
     /** All mirrors drop their snapshot and list another, which restarts a resync. */
     void replaceSnapshot() {
         snapshot = new Cut(new SnapshotId(snapshot.snapshot().value() + 1), snapshot.at());

@@ -196,8 +196,8 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     /**
-     * Reads all blocks of all mirrors, including old versions, and returns the damaged ones in
-     * order.
+     * Reads all blocks of all mirrors, including the old versions that snapshots need, and returns
+     * the damaged ones in order.
      */
     public List<BadBlock> verify() {
         List<BadBlock> bad = new ArrayList<>();
@@ -206,12 +206,30 @@ public final class DeviceInspector implements AutoCloseable {
             for (int p = mirror.versions.nextPage(0, end);
                     p < end;
                     p = mirror.versions.nextPage(p + 1, end)) {
-                for (BlockMap map : mirror.versions.maps()) {
-                    readPage(map, p, bad);
+                readPage(mirror.map, p, bad);
+                for (BlockMap layer : mirror.versions.maps()) {
+                    if (layer.layer() > 0) {
+                        verifyOldVersions(mirror, layer, p, bad);
+                    }
                 }
             }
         }
         return bad;
+    }
+
+    /** Like the scrub, it ignores the versions that no snapshot needs. */
+    private void verifyOldVersions(
+            MirrorState mirror, BlockMap layer, int page, List<BadBlock> bad) {
+        List<BadBlock> all = new ArrayList<>();
+        readPage(layer, page, all);
+        for (BadBlock block : all) {
+            List<MapPage> old = mirror.versions.old(page);
+            if (mirror.versions
+                    .needed(old, page, BlockMap.indexOf(block.block()))
+                    .contains(layer.page(page))) {
+                bad.add(block);
+            }
+        }
     }
 
     /**

@@ -67,11 +67,28 @@ public enum Damage {
     /** Damages files that are open for writing. */
     void to(DeviceFiles files) throws IOException {
         for (Bit bit : bits(files)) {
-            DeviceFile file = files.open(bit.file).orElseThrow();
-            ByteBuffer one = ByteBuffer.allocate(1);
-            file.read(one, bit.at);
-            file.write(one.put(0, (byte) (one.get(0) ^ 16)).flip(), bit.at);
+            flip(files, bit);
         }
+    }
+
+    /** Damages the first map page of a mirror, on the device in {@code directory}. */
+    public static void toMapPage(Path directory, MirrorId mirror) throws IOException {
+        try (DirectoryFiles files = DirectoryFiles.hold(directory)) {
+            Device device = Recovery.inspect(files, OPTIONS).device();
+            try {
+                BlockMap map = Objects.requireNonNull(device.mirrors.get(mirror)).map;
+                flip(files, new Bit(LogFile.NAME, Objects.requireNonNull(map.index().get(0)).at()));
+            } finally {
+                device.cache.close();
+            }
+        }
+    }
+
+    private static void flip(DeviceFiles files, Bit bit) throws IOException {
+        DeviceFile file = files.open(bit.file).orElseThrow();
+        ByteBuffer one = ByteBuffer.allocate(1);
+        file.read(one, bit.at);
+        file.write(one.put(0, (byte) (one.get(0) ^ 16)).flip(), bit.at);
     }
 
     /** Returns the log offset of the damage. */
