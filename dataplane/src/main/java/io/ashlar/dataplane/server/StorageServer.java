@@ -657,7 +657,7 @@ public final class StorageServer implements AutoCloseable {
         Runnable wake =
                 tasks.whileNeeded(
                         DeviceScrub.STEP, scrub::hasWork, "scrub-" + store.device(), scrub::step);
-        store.onDamagedSnapshotRead((mirror, page) -> {
+        store.onDamage((mirror, page) -> {
             if (scrub.suspect(mirror, page)) {
                 wake.run();
             }

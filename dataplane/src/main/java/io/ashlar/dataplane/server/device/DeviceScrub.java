@@ -13,7 +13,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.dataplane.store.log.ScrubPage;
-import io.ashlar.dataplane.store.log.read.KnownDamage;
+import io.ashlar.dataplane.store.log.state.DamageListener;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -48,7 +48,7 @@ public final class DeviceScrub {
     public static final Duration STEP = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceScrub.class);
-    private static final int MAX_KNOWN_BAD = KnownDamage.MAX_PAGES;
+    private static final int MAX_KNOWN_BAD = DamageListener.MAX_PAGES;
     private static final int MAX_LOGGED_PAGES = 256;
     private static final int STEPS_BETWEEN_CHECKS = 8;
     private static final int STEPS_BETWEEN_SAVES = 40;

@@ -226,9 +226,9 @@ final class DeviceCore {
         }
     }
 
-    /** See {@link LogStore#onDamagedSnapshotRead}. Thread-safe. */
-    void onDamagedSnapshotRead(ObjIntConsumer<MirrorId> listener) {
-        reads.onDamagedSnapshotRead(listener);
+    /** See {@link LogStore#onDamage}. Thread-safe. */
+    void onDamage(ObjIntConsumer<MirrorId> listener) {
+        device.damage.set(listener);
     }
 
     void probe() {

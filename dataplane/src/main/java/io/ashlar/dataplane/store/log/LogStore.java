@@ -238,12 +238,12 @@ public final class LogStore implements DeviceStore {
     }
 
     /**
-     * Sets the listener for the mirror and page in which any read has found a damaged block, or in
-     * which a repair or a copy may have changed one. The listener runs on any thread, and must not
-     * block.
+     * Sets the listener for the mirror and page in which any read has found a damaged block or map
+     * page, or in which a repair or a copy may have changed one. The listener runs on any thread,
+     * and must not block.
      */
-    public void onDamagedSnapshotRead(ObjIntConsumer<MirrorId> listener) {
-        thread.core().onDamagedSnapshotRead(listener);
+    public void onDamage(ObjIntConsumer<MirrorId> listener) {
+        thread.core().onDamage(listener);
     }
 
     /** Returns the bytes written to the log since the device was opened. */

@@ -22,11 +22,14 @@ import io.ashlar.dataplane.store.log.format.LogFile;
 import io.ashlar.dataplane.store.log.state.MapIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -204,6 +207,22 @@ class DamagedPlacesTest {
         assertContent(device, CHANGES, found.bad());
         repair(device, found);
         assertContent(device, CHANGES);
+    }
+
+    @Test
+    void aDamagedMapPageKeepsItsDeltaAndIsReportedWithoutARead() throws IOException {
+        ForgetfulDisk both = disk.settled();
+        long deltaAt = Damage.MAP_CHANGES.at(disk);
+        both.flip("log", Damage.MAP_PAGE.at(disk) * 8);
+        both.flip("log", deltaAt * 8);
+        BenchDevice withoutDelta = new BenchDevice(both, CrashCheck.environment("boot-1", 9));
+        Damage.MAP_PAGE.to(disk);
+        BenchDevice device = open();
+
+        List<Integer> reported = new ArrayList<>();
+        device.device().damage.set((_, page) -> reported.add(page));
+        assertEquals(List.of(0), reported);
+        assertTrue(readAll(device).bad().length < readAll(withoutDelta).bad().length);
     }
 
     private static StoreAnswer.Corrupt readAll(BenchDevice device) {

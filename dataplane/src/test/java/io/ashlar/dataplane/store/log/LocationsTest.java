@@ -2,7 +2,6 @@ package io.ashlar.dataplane.store.log;
 
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static io.ashlar.dataplane.store.log.Samples.range;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -237,19 +236,69 @@ class LocationsTest {
         assertEquals(DeviceTable.VERSION, device.state().version);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false,false", "true,false", "false,true"})
+    void aDamagedPageIsRestoredFromItsLocations(boolean compressing, boolean withSnapshot)
+            throws IOException {
+        fill();
+        if (withSnapshot) {
+            snapshot();
+        }
+        fill();
+        if (!withSnapshot) {
+            for (long page = 0; page < PAGES; page++) {
+                device.change(M1, ++seq, new Change.Zero(range(page * Blocks.PER_PAGE, 1), true));
+                model.remove(page * Blocks.PER_PAGE);
+            }
+        }
+        (compressing ? device.bench.compressing() : device.bench).pass(600);
+        assertEquals(compressing, device.state().segments.savedBytes() > 0);
+        int page =
+                IntStream.range(0, PAGES)
+                        .filter(number -> device.map().locations(number) != null)
+                        .findFirst()
+                        .orElseThrow();
+        damage(page);
+
+        assertInstanceOf(
+                StoreAnswer.Verified.class, device.bench.settle(M1, new StoreRequest.Verify(page)));
+        assertEverything();
+    }
+
     @Test
     void changesInMemorySurviveDamageToTheirPage() {
         fill();
         device.bench.pass(10);
         int page = firstWithRoom();
-        long block = (long) page * Blocks.PER_PAGE + USED;
-        write(block, 1);
-        disk.flip("log", Objects.requireNonNull(device.map().index().get(page)).at() * 8);
+        write((long) page * Blocks.PER_PAGE + USED, 1);
+        damage(page);
 
-        StoreAnswer damaged = device.bench.settle(M1, new StoreRequest.Read(range(block, 2)));
-        assertArrayEquals(
-                new long[] {block + 1}, assertInstanceOf(StoreAnswer.Corrupt.class, damaged).bad());
-        assertRead(block, 1);
+        assertInstanceOf(
+                StoreAnswer.Verified.class, device.bench.settle(M1, new StoreRequest.Verify(page)));
+        assertEverything();
+    }
+
+    @Test
+    void theSpaceOfLostBlocksIsFreedWhileClientsWrite() throws IOException {
+        fill();
+        int page = firstWithRoom();
+        damage(page);
+        reopen(PAGES);
+        assertInstanceOf(
+                StoreAnswer.Corrupt.class, device.bench.settle(M1, new StoreRequest.Verify(page)));
+        assertTrue(device.state().recount.pending());
+
+        while (device.state().recount.pending()) {
+            write(anyBlock(4), 4);
+        }
+        fill();
+        assertEquals((long) model.size() * Blocks.SIZE, device.state().segments.liveBytes());
+        reopen(PAGES);
+        assertEquals((long) model.size() * Blocks.SIZE, device.state().segments.liveBytes());
+    }
+
+    private void damage(int page) {
+        disk.flip("log", Objects.requireNonNull(device.map().index().get(page)).at() * 8);
     }
 
     private int firstWithRoom() {

@@ -35,6 +35,10 @@ public record RecordFrame(
         int checksum) {
 
     public static final int HEADER = 104;
+
+    /** The offset of the segment's salt in the header. */
+    public static final int SALT_AT = 16;
+
     private static final int MAGIC = 0x52485341; // "ASHR"
     private static final int VERSION = 1;
     private static final int TRIM = 1;

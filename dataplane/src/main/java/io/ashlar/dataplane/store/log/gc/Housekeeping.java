@@ -155,6 +155,11 @@ public final class Housekeeping {
         return !device.needingPrune.isEmpty() && !checkpoint.storing() && !device.cache.full();
     }
 
+    /** A recount may find more damaged pages, which become dirty. */
+    private boolean recounts() {
+        return device.recount.pending() && !checkpoint.storing() && !device.cache.full();
+    }
+
     /** Returns whether space of dropped mirrors or deleted snapshots is being reclaimed. */
     public boolean reclaiming() {
         return !device.dropped.isEmpty() || !device.needingPrune.isEmpty();
@@ -164,6 +169,7 @@ public final class Housekeeping {
     public boolean busy() {
         return !device.dropped.isEmpty()
                 || prunes()
+                || recounts()
                 || checkpoint.storing()
                 || (cleaner.active() && space.isVeryShort() && !yieldsToWrites())
                 || cleans()
@@ -248,6 +254,10 @@ public final class Housekeeping {
         clearSome();
         pruneSome();
         if (mayClean) {
+            if (recounts() && device.recount.step()) {
+                picked = 0;
+                appender.changed();
+            }
             clean(needed);
         }
         debt.written(appendedBytes, space.shortage(emptied()));

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.store.log.read;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.store.log.state.DamageListener;
 import io.ashlar.dataplane.store.log.state.Device;
 import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
@@ -24,9 +25,6 @@ import java.util.stream.LongStream;
  * device thread.
  */
 public final class KnownDamage {
-
-    /** The maximum number of pages with bad blocks that are remembered for one device. */
-    public static final int MAX_PAGES = 16_384;
 
     /** See {@link DamagedPage}. */
     private record Seqs(long after, long through) {}
@@ -72,7 +70,8 @@ public final class KnownDamage {
         Optional.ofNullable(mirrors.get(id)).ifPresent(pages -> pages.remove(number));
         if (bad.isEmpty()
                 || !mirror.equals(device.mirrors.get(id))
-                || mirrors.values().stream().mapToInt(Map::size).sum() >= MAX_PAGES) {
+                || mirrors.values().stream().mapToInt(Map::size).sum()
+                        >= DamageListener.MAX_PAGES) {
             return;
         }
         MapPage head = mirror.map.page(number);

@@ -21,7 +21,6 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +37,6 @@ public final class Reads {
     private final DirectReads direct;
     private final AtomicInteger longReads = new AtomicInteger();
 
-    private volatile ObjIntConsumer<MirrorId> damageListener = (_, _) -> {};
     private boolean probing;
 
     public Reads(Device device, LogTail tail, IoTaskRunner ioTasks, DirectReads direct) {
@@ -84,9 +82,9 @@ public final class Reads {
             Arrays.stream(corrupt.bad())
                     .mapToInt(block -> (int) (block / Blocks.PER_PAGE))
                     .distinct()
-                    .forEach(page -> damageListener.accept(mirror, page));
+                    .forEach(page -> device.damage.suspect(mirror, page));
         } else if (answer instanceof StoreAnswer.Image(PageImage image) && hasLostVersion(image)) {
-            damageListener.accept(mirror, image.page());
+            device.damage.suspect(mirror, image.page());
         }
         return answer;
     }
@@ -99,21 +97,16 @@ public final class Reads {
     public void appended(MirrorId mirror, JournalRecord record) {
         if (record instanceof JournalRecord.CopyPage(PageImage image)
                 && (known.has(mirror, image.page()) || hasLostVersion(image))) {
-            damageListener.accept(mirror, image.page());
+            device.damage.suspect(mirror, image.page());
         } else if (record instanceof JournalRecord.CopyZeros(ZeroRun run)) {
             known.forget(mirror, run.firstPage(), run.firstPage() + run.pages());
         } else if (record instanceof JournalRecord.Repair repair) {
-            damageListener.accept(mirror, (int) (repair.block() / Blocks.PER_PAGE));
+            device.damage.suspect(mirror, (int) (repair.block() / Blocks.PER_PAGE));
         }
     }
 
     public KnownDamage knownDamage() {
         return known;
-    }
-
-    /** See {@code LogStore.onDamagedSnapshotRead}. Thread-safe. */
-    public void onDamagedSnapshotRead(ObjIntConsumer<MirrorId> listener) {
-        damageListener = listener;
     }
 
     public void image(MirrorState mirror, int page, long[] mask, Consumer<StoreAnswer> reply)

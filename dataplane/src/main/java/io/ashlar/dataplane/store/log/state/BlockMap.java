@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store.log.state;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.log.format.BlockEntry;
@@ -59,6 +60,7 @@ public final class BlockMap {
 
     private final Owner owner;
     private final int layer;
+    private final Device device;
     private final Segments segments;
     private final DeviceFile log;
     private final @Nullable CachedBytes cached;
@@ -103,6 +105,7 @@ public final class BlockMap {
             LongUnaryOperator highestSeq) {
         this.owner = owner;
         this.layer = layer;
+        this.device = device;
         this.segments = device.segments;
         this.log = device.log;
         this.cached = device.cached;
@@ -462,10 +465,6 @@ public final class BlockMap {
         replace(page.number(), null);
     }
 
-    /**
-     * Loads a page. If it is damaged, all its blocks are marked lost. Lost blocks always count as
-     * changed, so a resync or repair restores them.
-     */
     private MapPage load(int number, StoredPage stored) {
         cache.fetched();
         cache.missed();
@@ -473,21 +472,39 @@ public final class BlockMap {
         try {
             if (stored.read(log, page)) {
                 addChanges(page);
-                return page;
+            } else {
+                salvage(page, stored);
             }
+            return page;
         } catch (IOException e) {
             cache.remove(page);
             throw new UncheckedIOException("cannot read block map page " + number, e);
         }
+    }
+
+    /**
+     * Fills a damaged page from its delta and from its locations in memory, and marks the other
+     * blocks lost. Lost blocks always count as changed, so a resync or repair restores them.
+     */
+    private void salvage(MapPage page, StoredPage stored) throws IOException {
+        int number = page.number();
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
             long seq = highestSeq.applyAsLong((long) number * Blocks.PER_PAGE + i);
             page.put(i, BlockEntry.LOST, seq, 0, MapPage.UNSURE, 0);
         }
+        stored.readChanges(device.readable, page);
         addChanges(page);
+        if (pages.get(number) instanceof LocationPage located) {
+            new PageSalvage(device.readable, segments, located)
+                    .restore(page, counts.hasSnapshots());
+        }
+        if (IntStream.range(0, Blocks.PER_PAGE).anyMatch(page::unsure)) {
+            device.recount.request(this, number);
+            device.damage.suspect(new MirrorId(owner.mirror()), number);
+        }
         counts.reset();
         cache.change(page);
         page.storeWhole();
-        return page;
     }
 
     /** Sets the entries of a range, except where a map page exists. */
@@ -528,11 +545,16 @@ public final class BlockMap {
         }
         countedBlocks += Long.signum(at) - Long.signum(page.at(index));
         savedBytes += Segments.saving(encodedBytes) - page.savedBytes(index);
-        segments.count(page.at(index), page.encodedBytes(index), -1);
+        countLive(number, page.at(index), page.encodedBytes(index), -1);
         stamp.beginWrite();
         page.put(index, kind, seq, at, checksum, encodedBytes);
         stamp.endWrite();
-        segments.count(at, encodedBytes, 1);
+        countLive(number, at, encodedBytes, 1);
+    }
+
+    private void countLive(int page, long at, int encodedBytes, int change) {
+        segments.count(at, encodedBytes, change);
+        device.recount.changed(this, page, at, encodedBytes, change);
     }
 
     private MapPage create(int number, MapPage implied) {
@@ -851,7 +873,7 @@ public final class BlockMap {
 
     private void clear(MapPage page) {
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
-            segments.count(page.at(i), page.encodedBytes(i), -1);
+            countLive(page.number(), page.at(i), page.encodedBytes(i), -1);
         }
         remove(page.number());
     }

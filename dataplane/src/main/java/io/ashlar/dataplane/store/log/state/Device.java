@@ -49,6 +49,8 @@ public final class Device implements AutoCloseable {
     public final MapSeqLock stamp = new MapSeqLock();
 
     public final PendingByMirror pendingByMirror = new PendingByMirror();
+    public final DamageListener damage = new DamageListener();
+    public final Recount recount = new Recount(this);
     public final Segments segments;
     public final TreeMap<MirrorId, MirrorState> mirrors = new TreeMap<>();
 

@@ -429,6 +429,18 @@ public final class Segments {
         }
     }
 
+    /** Replaces the live block counts and savings of all segments. */
+    void recounted(int[] liveNow, long[] savedNow) {
+        for (int i = 0; i < live.length; i++) {
+            vacated += live[i] > 0 && liveNow[i] == 0 ? 1 : 0;
+            liveBlocks += liveNow[i] - live[i];
+            savedBytes += savedNow[i] - saved[i];
+            live[i] = liveNow[i];
+            saved[i] = savedNow[i];
+        }
+        summary.invalidate();
+    }
+
     /** Returns a counter that increases whenever a segment loses its last live block. */
     public long vacated() {
         return vacated;

@@ -57,6 +57,13 @@ public record StoredPage(
         return true;
     }
 
+    /** Applies the delta to {@code page}, if there is one and it is intact. */
+    void readChanges(ByteSource log, MapPage page) throws IOException {
+        if (changed > 0) {
+            changesBytes(log).ifPresent(page::apply);
+        }
+    }
+
     /** Like {@link #read}, for a full copy and a delta that were read already. */
     boolean decode(byte[] whole, byte[] changes, MapPage page) {
         if (!matches(whole, checksum) || (changed > 0 && !matches(changes, changesChecksum))) {
