@@ -31,7 +31,8 @@ public final class Conditions {
         return of(metadata::ask, volumes);
     }
 
-    private static Map<VolumeId, VolumeCondition> of(
+    /** Like the other form. {@code group} may return or throw a rejection. */
+    public static Map<VolumeId, VolumeCondition> of(
             Function<Query, Answer> group, List<VolumeId> volumes) {
         Map<VolumeId, VolumeCondition> all = new HashMap<>();
         for (List<VolumeId> page :

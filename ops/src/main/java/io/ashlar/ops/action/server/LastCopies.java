@@ -2,20 +2,27 @@ package io.ashlar.ops.action.server;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
-import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.volume.VolumeLookup;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.explain.Conditions;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds the volumes that depend on the devices of a server that is down. */
@@ -27,7 +34,8 @@ public final class LastCopies {
 
     /**
      * Names up to ten volumes that have a current copy of an extent on a lost device, and none on a
-     * usable one.
+     * usable one or only ones with unreadable blocks. That includes the deleted volumes that are
+     * kept, and that have no name.
      */
     public static List<String> find(
             MetadataRequests metadata, ServerId server, Set<DeviceId> kept) {
@@ -38,34 +46,32 @@ public final class LastCopies {
                 usable.add(device.id());
             }
         }
-        List<String> names = new ArrayList<>();
+        Set<VolumeId> volumes = new LinkedHashSet<>();
         new VolumePages(query -> metadata.ask(query, Answer.Volumes.class))
                 .withRetained()
-                .each(
-                        true,
-                        VolumeSelection.ALL,
-                        page -> {
-                            for (int i = 0;
-                                    i < page.volumes().size() && names.size() < MAX_NAMED;
-                                    i++) {
-                                VolumeRow volume = page.volumes().get(i);
-                                if (page.healthOf(i)
-                                                .filter(health -> health.reachable() > 0)
-                                                .isEmpty()
-                                        && depends(
-                                                metadata.ask(
-                                                                new Query.ShowVolume(
-                                                                        volume.name(), true),
-                                                                Answer.Volume.class)
-                                                        .view(),
-                                                server,
-                                                usable)) {
-                                    names.add(volume.name());
-                                }
-                            }
-                            return names.size() < MAX_NAMED;
-                        });
+                .all(false)
+                .volumes()
+                .forEach(row -> volumes.add(row.id()));
+        new VolumeLookup(metadata).withoutName().forEach(view -> volumes.add(view.volume().id()));
+        Map<VolumeId, VolumeCondition> conditions =
+                Conditions.of(query -> metadata.ask(query, Answer.class), List.copyOf(volumes));
+        List<String> names = new ArrayList<>();
+        for (VolumeId id : volumes) {
+            Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(id));
+            boolean damaged = condition.filter(LastCopies::hasLostBlocks).isPresent();
+            boolean served = condition.filter(one -> one.counts().reachable() > 0).isPresent();
+            if (names.size() < MAX_NAMED && (damaged || !served)) {
+                metadata.findView(new Query.ReadVolume(id))
+                        .filter(view -> depends(view, server, usable, damaged))
+                        .ifPresent(view -> names.add(VolumeReference.of(view)));
+            }
+        }
         return names;
+    }
+
+    private static boolean hasLostBlocks(VolumeCondition condition) {
+        return condition.fault(VolumeFault.Kind.UNREADABLE_BLOCK).isPresent()
+                || condition.fault(VolumeFault.Kind.SNAPSHOT_DAMAGED).isPresent();
     }
 
     /** Whether the server is registered and has its session. */
@@ -74,14 +80,20 @@ public final class LastCopies {
                 .anyMatch(row -> row.id().equals(server) && row.state() == ServerState.ALIVE);
     }
 
-    private static boolean depends(VolumeView view, ServerId server, Set<DeviceId> usable) {
+    private static boolean depends(
+            VolumeView view, ServerId server, Set<DeviceId> usable, boolean damaged) {
         return view.extents().stream()
                 .map(extent ->
                         extent.current().stream()
                                 .map(mirror -> Objects.requireNonNull(view.locations().get(mirror)))
                                 .toList())
                 .anyMatch(copies ->
-                        copies.stream().anyMatch(at -> at.server().equals(server))
-                                && copies.stream().noneMatch(at -> usable.contains(at.device())));
+                        copies.stream()
+                                        .anyMatch(at ->
+                                                at.server().equals(server)
+                                                        && !usable.contains(at.device()))
+                                && (damaged
+                                        || copies.stream()
+                                                .noneMatch(at -> usable.contains(at.device()))));
     }
 }

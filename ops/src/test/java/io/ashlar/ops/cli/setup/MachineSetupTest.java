@@ -10,6 +10,12 @@ import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.DamagedPage;
+import io.ashlar.metadata.model.DeviceChecks;
+import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.action.server.LastCopies;
 import io.ashlar.ops.agent.Agent;
 import io.ashlar.ops.authority.JoinToken;
@@ -27,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -212,6 +219,49 @@ class MachineSetupTest {
         assertEquals(List.of(), LastCopies.find(metadata, dead, Set.of(MemoryCluster.deviceId(1))));
         cluster.expire(2);
         assertEquals(List.of("double", "single"), LastCopies.find(metadata, dead, Set.of()));
+    }
+
+    @Test
+    void findsTheLastCopiesOfVolumesWithoutAName() {
+        cluster.addServer(1);
+        VolumeId parent = cluster.create("parent", 1).volume().id();
+        VolumeId deleted = cluster.create("deleted", 1).volume().id();
+        cluster.takeSnapshot("parent", "s");
+        cluster.accept(
+                new Command.CloneSnapshot(
+                        UUID.randomUUID(), "parent", "s", "vm", 0, new VolumePolicy(1, 1)));
+        cluster.accept(new Command.DeleteVolume("parent", true, true));
+        cluster.accept(new Command.PurgeVolume(parent, 0, ""));
+        cluster.accept(new Command.DeleteVolume("deleted", true, true));
+        ServerId dead = cluster.process(1).server();
+        cluster.expire(1);
+
+        assertEquals(
+                List.of("vm", "parent~" + parent.value(), "deleted~" + deleted.value()),
+                LastCopies.find(MetadataRequests.over(cluster), dead, Set.of()));
+    }
+
+    @Test
+    void aDeadServerMayHaveTheLastCopyOfABlockThatIsBadOnTheOthers() {
+        cluster.addServer(1);
+        cluster.addServer(2);
+        ServerId dead = cluster.process(1).server();
+        List<DamagedPage> bad =
+                cluster.create("db", 2).locations().values().stream()
+                        .filter(at -> !at.server().equals(dead))
+                        .map(at ->
+                                new DamagedPage(
+                                        at.mirror(), 0, List.of(1L), 0, DamagedPage.CURRENT))
+                        .toList();
+        cluster.expire(1);
+        MetadataRequests metadata = MetadataRequests.over(cluster);
+        assertEquals(List.of(), LastCopies.find(metadata, dead, Set.of()));
+
+        DeviceChecks checks =
+                new DeviceChecks(List.of(MemoryCluster.deviceId(2)), List.of(), List.of(), bad);
+        cluster.heartbeat(
+                2, MemoryCluster.CURRENT.withLoad(ServerLoad.NONE.withDeviceChecks(checks)));
+        assertEquals(List.of("db"), LastCopies.find(metadata, dead, Set.of()));
     }
 
     @Test
