@@ -298,7 +298,7 @@ final class DeviceCommands {
                 "Exports one mirror, or a volume's extents on an offline device, to"
                         + " a sparse raw image.",
                 "Damaged blocks are skipped. The exit code is 1 if there are any, "
-                        + "if an extent is missing, or if blocks had yet to be copied to the device."
+                        + "or if the image may be incomplete or out of date for another reason."
             })
     int export(
             @Parameters(paramLabel = "DIR") Path directory,
@@ -331,6 +331,11 @@ final class DeviceCommands {
                                     "Adds to an image that already contains extents from other devices.")
                     boolean add,
             @Option(
+                            names = "--no-clones",
+                            description =
+                                    "Confirms that the volume is no clone, if the device does not record that.")
+                    boolean noClones,
+            @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
                             description =
@@ -351,7 +356,7 @@ final class DeviceCommands {
             if (origins != null) {
                 origins.forEach(origin -> devices.add(DeviceInspector.open(origin)));
             }
-            MirrorExport export = new MirrorExport(devices, image, add, keys);
+            MirrorExport export = new MirrorExport(devices, image, add, noClones, keys);
             DeviceExportReport report =
                     volume.isPresent() && mirror.isEmpty()
                             ? export.volume(volume.get(), extentSize)

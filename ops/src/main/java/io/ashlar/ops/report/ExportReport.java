@@ -10,8 +10,8 @@ import java.util.List;
  * @param size the size of the image in bytes
  * @param mirrors the ids of the exported mirrors
  * @param missingExtents the indexes of extents that have no mirror on this device
- * @param behind whether an exported mirror was out of sync when the device was last used, so that
- *     other mirrors may hold newer acknowledged writes
+ * @param behind whether an exported mirror was out of sync when the device was last used, or has
+ *     lost writes, so that other mirrors may hold newer acknowledged writes
  * @param badBlocks the damaged blocks, which were skipped; the image has zeros or its earlier
  *     content there
  * @param missingOrigins if the volume is a clone, its parent snapshots that were not found on the
@@ -44,22 +44,13 @@ public record ExportReport(
      */
     public record MissingOrigin(int extent, long volume, long snapshot, long blocks) {}
 
-    /** Creates the report for a volume that is not a clone. */
-    public ExportReport(
-            String image,
-            long size,
-            List<Long> mirrors,
-            List<Integer> missingExtents,
-            boolean behind,
-            List<VerifyReport.Bad> badBlocks) {
-        this(image, size, mirrors, missingExtents, behind, badBlocks, List.of(), false, false);
-    }
-
-    /** Whether the image is complete. */
+    /** Whether the image is complete, and as current as its devices can tell. */
     public boolean whole() {
         return missingExtents.isEmpty()
                 && badBlocks.isEmpty()
                 && missingOrigins.isEmpty()
+                && !behind
+                && !originUnknown
                 && !originUnverified;
     }
 
@@ -89,9 +80,9 @@ public record ExportReport(
         }
         if (originUnknown) {
             text.append(
-                    "warning: an earlier version wrote the label, which does not say whether the"
+                    "an earlier version wrote the label, which does not say whether the"
                             + " volume is a clone; if it is, its inherited blocks are zeros in the"
-                            + " image\n");
+                            + " image. If it is not, repeat the command with --no-clones\n");
         }
         if (originUnverified) {
             text.append(
@@ -101,7 +92,7 @@ public record ExportReport(
         }
         if (behind) {
             text.append(
-                    "this mirror was not in sync when the device was last used: another mirror may"
+                    "this mirror was not in sync, or has lost writes: another mirror may"
                             + " hold newer writes\n");
         }
         return text.append(

@@ -252,6 +252,39 @@ public final class DeviceInspector implements AutoCloseable {
         return damaged;
     }
 
+    /** Returns whether the log ends early, or has failed, so that flushed writes may be missing. */
+    public boolean lostWrites() {
+        return found.lostSyncedRecords() || found.table().syncFailed();
+    }
+
+    /**
+     * Overwrites with zeros the data that an image has where a mirror was trimmed or zeroed. An
+     * export skips those blocks. The parameters match {@link #export}.
+     */
+    public void clearZeroed(MirrorId id, FileChannel image, long at, long end) throws IOException {
+        MirrorState mirror = mirror(id);
+        long limit = Math.min(end, image.size());
+        ByteBuffer block = ByteBuffer.allocate(Blocks.SIZE);
+        for (long number = 0;
+                at + (number << Blocks.SHIFT) < limit && number < mirror.row.label().extentBlocks();
+                number++) {
+            MapPage page = mirror.map.pageOf(number);
+            int index = BlockMap.indexOf(number);
+            long offset = at + (number << Blocks.SHIFT);
+            if (page.hasEntry(index) && page.reportedKind(index) != BlockEntry.DATA) {
+                image.read(
+                        block.clear().limit((int) Math.min(Blocks.SIZE, limit - offset)), offset);
+                ByteBuffer zeros = ByteBuffer.allocate(block.flip().remaining());
+                while (!block.equals(zeros) && zeros.hasRemaining()) {
+                    offset += image.write(zeros, offset);
+                }
+            }
+            if (index == Blocks.PER_PAGE - 1) {
+                device.cache.trim();
+            }
+        }
+    }
+
     /** Exports a mirror to a raw image without decrypting it. */
     public List<BadBlock> export(MirrorId id, FileChannel image, long at, long end) {
         return export(id, image, at, end, BlockCipher.NONE, 0);

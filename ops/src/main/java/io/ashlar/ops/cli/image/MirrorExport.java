@@ -2,6 +2,7 @@ package io.ashlar.ops.cli.image;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.SPARSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -41,6 +42,7 @@ public final class MirrorExport {
     private final List<StoredMirror> mirrors;
     private final Path image;
     private final boolean add;
+    private final boolean noClones;
     private final MasterKeys keys;
 
     /**
@@ -49,8 +51,14 @@ public final class MirrorExport {
      *
      * @param devices the device to export from, followed by any that may hold a clone's parent
      *     snapshots
+     * @param noClones whether a volume is no clone if its label does not say
      */
-    public MirrorExport(List<DeviceInspector> devices, Path image, boolean add, MasterKeys keys) {
+    public MirrorExport(
+            List<DeviceInspector> devices,
+            Path image,
+            boolean add,
+            boolean noClones,
+            MasterKeys keys) {
         this.inspector = devices.getFirst();
         this.inherited = new InheritedExport(devices);
         this.mirrors =
@@ -59,6 +67,7 @@ public final class MirrorExport {
                         .toList();
         this.image = image;
         this.add = add;
+        this.noClones = noClones;
         this.keys = keys;
     }
 
@@ -218,11 +227,15 @@ public final class MirrorExport {
             List<Part> parts, long bytes, List<Integer> missing, boolean behind) {
         List<BadBlock> bad = new ArrayList<>();
         List<BlockCipher> ciphers = parts.stream().map(part -> part.cipher(keys)).toList();
-        try (FileChannel out = FileChannel.open(image, add ? CREATE : CREATE_NEW, SPARSE, WRITE)) {
+        try (FileChannel out =
+                FileChannel.open(image, add ? CREATE : CREATE_NEW, SPARSE, READ, WRITE)) {
             BackgroundCommand.workBegins();
             for (int i = 0; i < parts.size(); i++) {
                 Part part = parts.get(i);
                 long first = part.volumeOffset >>> Blocks.SHIFT;
+                if (add) {
+                    inspector.clearZeroed(part.mirror.id(), out, part.at, bytes);
+                }
                 bad.addAll(
                         inspector.export(
                                 part.mirror.id(), out, part.at, bytes, ciphers.get(i), first));
@@ -247,10 +260,10 @@ public final class MirrorExport {
                         bytes,
                         parts.stream().map(part -> part.mirror.id().value()).toList(),
                         missing,
-                        behind || inherited.behind(),
+                        behind || inherited.behind() || inspector.lostWrites(),
                         DeviceReports.of(bad),
                         inherited.missing(),
-                        inherited.unknown(),
+                        inherited.unknown() && !noClones,
                         inherited.unverified());
         return new DeviceExportReport(
                 export, parts.stream().flatMap(part -> part.notCopied(bytes).stream()).toList());

@@ -21,6 +21,8 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
+import io.ashlar.dataplane.store.Roster;
+import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
@@ -49,6 +51,8 @@ final class CloneExportTest {
     private static final int BLOCKS = 6;
 
     @TempDir private Path directory;
+    private boolean add;
+    private boolean noClones;
 
     @BeforeEach
     void twoDevices() throws IOException {
@@ -114,6 +118,7 @@ final class CloneExportTest {
     private static void mirror(
             LogStore store, long id, MirrorLabel label, long epoch, Change... changes) {
         submit(store, id, new StoreRequest.Create(label));
+        submit(store, id, inSync(id));
         for (int i = 0; i < changes.length; i++) {
             submit(
                     store,
@@ -121,6 +126,11 @@ final class CloneExportTest {
                     new StoreRequest.Append(
                             new JournalRecord.Write(new Position(epoch, i + 1), changes[i], 0)));
         }
+    }
+
+    private static StoreRequest inSync(long member) {
+        Roster roster = new Roster(1, List.of(new MirrorId(member)), List.of());
+        return new StoreRequest.Persist(new Standing(0, false, 0, roster));
     }
 
     private static void submit(LogStore store, long mirror, StoreRequest request) {
@@ -140,7 +150,11 @@ final class CloneExportTest {
         try {
             return what.apply(
                             new MirrorExport(
-                                    open, directory.resolve("image"), false, MasterKeys.NONE))
+                                    open,
+                                    directory.resolve("image"),
+                                    add,
+                                    noClones,
+                                    MasterKeys.NONE))
                     .export();
         } finally {
             open.forEach(DeviceInspector::close);
@@ -178,7 +192,15 @@ final class CloneExportTest {
     /** Volume 7 is a clone of snapshot 2, whose attempt on the device "far" was abandoned. */
     private void cloneOfASecondAttempt(Lineage lineage) throws IOException {
         try (LogStore store = device("later")) {
-            mirror(store, 11, label(1, 0, 1), 1, data(0, 5, 1), cut(2), data(0, 5, 7), cut(2));
+            mirror(
+                    store,
+                    11,
+                    label(1, 0, 1).withLineage(Optional.of(Lineage.NONE)),
+                    1,
+                    data(0, 5, 1),
+                    cut(2),
+                    data(0, 5, 7),
+                    cut(2));
         }
         try (LogStore store = device("clone")) {
             mirror(store, 7, Optional.of(lineage), data(1, 1, 3));
@@ -244,11 +266,51 @@ final class CloneExportTest {
     }
 
     @Test
-    void aLabelOfAnEarlierVersionGivesAWarning() throws IOException {
+    void aLabelOfAnEarlierVersionNeedsTheWordThatItIsNoClone() throws IOException {
         ExportReport report = export("v6", "near");
 
         assertEquals("600000", image());
-        assertTrue(report.whole());
-        assertTrue(report.text().contains("clone"), report.text());
+        assertFalse(report.whole());
+        assertTrue(report.text().contains("--no-clones"), report.text());
+
+        add = true;
+        noClones = true;
+        assertTrue(export("v6", "near").whole());
+    }
+
+    @Test
+    void aMirrorThatIsOutOfSyncGivesNoWholeImage() {
+        assertTrue(export("v1", "far").whole());
+        try (LogStore store = LogStore.open(directory.resolve("far"), CLUSTER)) {
+            submit(store, 1, inSync(2));
+        }
+        add = true;
+        assertFalse(export("v1", "far").whole());
+    }
+
+    @Test
+    void aLogThatEndsAtADamagedRecordGivesNoWholeImage() throws IOException {
+        Path log = directory.resolve("far").resolve("log");
+        byte[] bytes = Files.readAllBytes(log);
+        byte[] lastWrite = new byte[Blocks.SIZE];
+        Arrays.fill(lastWrite, (byte) 9);
+        int at = 0;
+        while (!Arrays.equals(bytes, at, at + Blocks.SIZE, lastWrite, 0, Blocks.SIZE)) {
+            at += Long.BYTES;
+        }
+        bytes[at - Long.BYTES] ^= 1; // in the record's body
+        Files.write(log, bytes);
+
+        assertFalse(export("v1", "far").whole());
+        assertEquals("111110", image());
+    }
+
+    @Test
+    void addingAMirrorClearsOlderDataWhereItWasTrimmed() throws IOException {
+        export("v1", "far");
+        add = true;
+
+        assertTrue(export("v5", "near", "far").whole());
+        assertEquals("13501", image().substring(0, 5));
     }
 }
