@@ -25,6 +25,6 @@ public record HealthStatus(Shortage shortage, ClusterHealth health, HostHealth h
 
     /** Returns the number of extents with fewer usable mirrors than their policy requires. */
     public int extentsBelowPolicy() {
-        return shortage.extents() + health.suspectExtents();
+        return shortage.extents() + health.impairedExtents();
     }
 }

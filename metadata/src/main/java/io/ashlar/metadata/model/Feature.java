@@ -121,7 +121,9 @@ public enum Feature {
     /** A minimum of one copy for a volume with three or more mirrors. */
     SINGLE_COPY(17, 0),
     /** Settings for deletion that give up the undelete period, or data for space. */
-    EXPLICIT_DELETION(17, 0);
+    EXPLICIT_DELETION(17, 0),
+    /** Health that names the mirrors with bad blocks. */
+    DAMAGED_MIRRORS(17, 0);
 
     private final int peerLevel;
     private final int serverLevel;

@@ -10,7 +10,8 @@ import java.util.Optional;
  *
  * @param inSync the number of in-sync mirrors of the worst extent, according to the tables
  * @param reachable the number of those on an online device of a live, reachable server
- * @param usable the number of servers with a mirror that a takeover would keep, in the worst extent
+ * @param usable the number of servers with an undamaged mirror that a takeover would keep, in the
+ *     worst extent
  * @param faults the most severe first
  * @param tolerance empty if the volume is unavailable, or if a report that it depends on is missing
  */

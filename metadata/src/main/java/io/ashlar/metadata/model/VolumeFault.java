@@ -64,6 +64,8 @@ public record VolumeFault(
         SNAPSHOT_DAMAGED(Verdict.YES, Verdict.YES),
         /** The listed in-sync mirrors have lost power, and have not been resynced since. */
         SUSPECT(Verdict.YES, Verdict.YES),
+        /** The listed in-sync mirrors have bad blocks, which another mirror can read. */
+        MIRROR_DAMAGED(Verdict.YES, Verdict.YES),
         /** The listed mirrors are on live servers that most other servers cannot reach. */
         CUT_OFF(Verdict.YES, Verdict.YES),
         /** The listed mirrors are on devices that have stopped completing requests. */
@@ -81,6 +83,9 @@ public record VolumeFault(
 
         /** Returns the metadata feature level from which a caller knows this kind. */
         int level() {
+            if (this == MIRROR_DAMAGED) {
+                return Feature.DAMAGED_MIRRORS.peerLevel();
+            }
             if (this == SOURCE || this == NO_SOURCE) {
                 return Feature.EXTERNAL_SOURCES.peerLevel();
             }
@@ -165,6 +170,7 @@ public record VolumeFault(
             case UNREPORTED, WRITES_UNREPORTED ->
                     "the metadata leader has no complete report from " + where;
             case SUSPECT -> "its mirror on " + where + " lost power, and may lack unflushed writes";
+            case MIRROR_DAMAGED -> "its mirror on " + where + " has bad blocks";
             case CUT_OFF -> "most other servers cannot reach " + where;
             case HUNG -> "a device of " + where + " has stopped completing requests";
         };
@@ -206,6 +212,8 @@ public record VolumeFault(
             case UNREPORTED, WRITES_UNREPORTED ->
                     "wait a few seconds, and upgrade " + where + " if this lasts";
             case SUSPECT -> "wait for its resync";
+            case MIRROR_DAMAGED ->
+                    "wait for their repair from the other mirrors, and check the disk of " + where;
             case CUT_OFF ->
                     "check the --peer address, the firewall and the certificate of " + where;
         };

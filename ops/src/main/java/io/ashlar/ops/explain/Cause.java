@@ -36,6 +36,9 @@ sealed interface Cause {
     /** The mirror is in sync according to the tables, but lost power. */
     record Suspect(ServerId server) implements Cause {}
 
+    /** The mirror is in sync, but has bad blocks that another mirror can read. */
+    record Damaged(ServerId server) implements Cause {}
+
     /** The mirror's server is alive, but most other servers cannot reach it. */
     record CutOff(ServerId server) implements Cause {}
 

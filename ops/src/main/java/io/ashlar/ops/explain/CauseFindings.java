@@ -149,6 +149,14 @@ final class CauseFindings {
                                     ? "It is resynced when the volume is available again."
                                     : "A server takes over the volume and resyncs it.",
                             "");
+            case Cause.Damaged(ServerId server) ->
+                    new Finding(
+                            extents.worst(),
+                            "the mirror on " + server + " has bad blocks" + where,
+                            "a read or a scrub has found them",
+                            "They are repaired from the other mirrors.",
+                            "Keep the other servers running until then, and check the disk of %s."
+                                    .formatted(server));
             case Cause.CutOff(ServerId server) ->
                     unusable(VolumeFault.Kind.CUT_OFF, server, extents, where);
             case Cause.DeviceHung(ServerId server) ->

@@ -151,6 +151,7 @@ public final class ClusterDiagnosis {
             case Cause.Leaving(ServerId server) ->
                     only(server, asked, "mirrors are moving off " + server);
             case Cause.Suspect(ServerId server) -> only(server, asked, server + " lost power");
+            case Cause.Damaged(ServerId server) -> only(server, asked, server + " has bad blocks");
             case Cause.CutOff(ServerId server) -> only(server, asked, server + " is cut off");
             case Cause.DeviceHung(ServerId server) ->
                     only(server, asked, "a device of " + server + " hangs");

@@ -33,6 +33,7 @@ public record History(List<NewsRow> news) {
             case Cause.Leaving(ServerId server) -> last(NewsKind.SERVER_DRAINING, server, "", "");
             case Cause.NoPlace(),
                     Cause.Suspect(_),
+                    Cause.Damaged(_),
                     Cause.CutOff(_),
                     Cause.DeviceHung(_),
                     Cause.OfVolume(_, _, _),

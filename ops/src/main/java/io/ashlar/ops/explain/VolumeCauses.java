@@ -36,6 +36,7 @@ final class VolumeCauses {
         this.condition = condition;
         for (VolumeFault.Kind kind :
                 List.of(
+                        VolumeFault.Kind.MIRROR_DAMAGED,
                         VolumeFault.Kind.SUSPECT,
                         VolumeFault.Kind.CUT_OFF,
                         VolumeFault.Kind.HUNG)) {
@@ -94,7 +95,13 @@ final class VolumeCauses {
                             .key()
                             .ifPresent(key ->
                                     addCause(new Cause.Locked(key.master()), Urgency.STOPPED));
-            case NO_MIRROR, TOO_FEW_COPIES, DEVICE_FULL, SUSPECT, CUT_OFF, HUNG -> {} // by extent
+            case NO_MIRROR,
+                    TOO_FEW_COPIES,
+                    DEVICE_FULL,
+                    MIRROR_DAMAGED,
+                    SUSPECT,
+                    CUT_OFF,
+                    HUNG -> {} // by extent
             case REWRITE, UNREADABLE_BLOCK, WRITES_UNREPORTED -> {} // by problem, or in the outlook
             case NO_PRIMARY,
                     REPLICA,
@@ -145,8 +152,13 @@ final class VolumeCauses {
     }
 
     private int copies(ExtentRow extent) {
-        return ExtentMembers.servers(ExtentMembers.of(extent, this::location, this::state).kept())
-                .size();
+        List<LocationRow> kept = ExtentMembers.of(extent, this::location, this::state).kept();
+        List<LocationRow> whole = kept.stream().filter(at -> !isDamaged(at.mirror())).toList();
+        return Math.max(ExtentMembers.servers(whole).size(), Math.min(1, kept.size()));
+    }
+
+    private boolean isDamaged(MirrorId mirror) {
+        return unusable.get(mirror) == VolumeFault.Kind.MIRROR_DAMAGED;
     }
 
     private ExtentMembers.State state(LocationRow at) {
@@ -186,6 +198,9 @@ final class VolumeCauses {
             return Optional.of(new Cause.DeviceFailed(location.server(), location.device()));
         }
         VolumeFault.Kind fault = unusable.get(mirror);
+        if (fault == VolumeFault.Kind.MIRROR_DAMAGED) {
+            return Optional.of(new Cause.Damaged(location.server()));
+        }
         if (fault != null) {
             return Optional.of(
                     fault == VolumeFault.Kind.SUSPECT
@@ -211,7 +226,8 @@ final class VolumeCauses {
     }
 
     boolean usable(MirrorId mirror) {
-        return cluster.reachable(location(mirror)) && !unusable.containsKey(mirror);
+        return cluster.reachable(location(mirror))
+                && (isDamaged(mirror) || !unusable.containsKey(mirror));
     }
 
     LocationRow location(MirrorId mirror) {

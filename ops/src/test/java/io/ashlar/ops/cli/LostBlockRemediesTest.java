@@ -7,6 +7,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Verdict;
+import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,7 +38,7 @@ class LostBlockRemediesTest extends Remedies {
         create("db", 2);
         damage(0, 0b0110, 0, CURRENT);
         damage(1, 0b1000, 0, CURRENT);
-        assertHealthy();
+        assertReadableButDegraded();
 
         site.stop(site.holder("db", 1));
         finding("status", "can read 8KiB at offset 1052672")
@@ -57,7 +59,51 @@ class LostBlockRemediesTest extends Remedies {
         long seq = snapshot("s");
         damage(0, 1, 0, seq);
         damage(1, 1, seq, CURRENT);
+        assertReadableButDegraded();
+    }
+
+    private void assertReadableButDegraded() {
+        assertContains(ashlar("volume list"), "degraded 1/2");
+        assertEquals(Verdict.YES, condition("db").readable());
+        assertEquals(0, condition("db").tolerance().orElseThrow().reads());
+    }
+
+    private VolumeCondition condition(String volume) {
+        Query query = new Query.ShowConditions(List.of(site.view(volume).volume().id()));
+        return ((Answer.Conditions) site.ask(query)).conditions().getFirst();
+    }
+
+    @Test
+    @Covers(faults = VolumeFault.Kind.MIRROR_DAMAGED, causes = "Damaged")
+    void aMirrorWithBadBlocksIsNoWholeCopyUntilItIsRepaired() {
+        create("db", 2);
+        damage(0, 1, 0, snapshot("s"));
+        ashlar("snapshot clone db@s vm");
+
+        assertReadableButDegraded();
+        assertEquals(0, condition("vm").tolerance().orElseThrow().reads());
+        assertContains(ashlar("status"), "bad blocks, which are being repaired");
+        finding("explain db", "has bad blocks")
+                .perform("check the disk", _ -> site.changeAll(server -> server.damaged.clear()))
+                .assertGone();
         assertHealthy();
+    }
+
+    @Test
+    void aMirrorWithBadBlocksIsNoSpareCopyForMaintenance() {
+        create("db", 3);
+        damage(0, 1, 0, CURRENT);
+
+        assertContains(
+                ashlar(1, "server maintenance enter " + site.holder("db", 1)), "has bad blocks");
+    }
+
+    @Test
+    void aBlockThatIsBadOnAllMirrorsLeavesThemEqualCopies() {
+        create("db", 2);
+        damage(0, 1, 0, CURRENT);
+        damage(1, 1, 0, CURRENT);
+        assertEquals(2, condition("db").usable());
     }
 
     @Test

@@ -60,7 +60,7 @@ public final class ClusterHealth {
     private final Set<VolumeId> degradedIds;
     private final Set<VolumeId> withoutMirror;
 
-    /** The volumes with a suspect mirror, or one on a hung device. */
+    /** The volumes with a suspect or damaged mirror, or one on a hung device. */
     private final Set<VolumeId> affected = new HashSet<>();
 
     private final Set<VolumeId> onFullDevice = new HashSet<>();
@@ -72,7 +72,7 @@ public final class ClusterHealth {
     private final KeyUse keyUse;
     private final boolean hasFullFileSystem;
     private int unwritable;
-    private int suspectExtents;
+    private int impairedExtents;
 
     /**
      * Examines the cluster.
@@ -87,7 +87,9 @@ public final class ClusterHealth {
         this.withoutMirror = withoutMirror;
         this.keyUse = KeyUse.of(tables);
         this.hasFullFileSystem = !health.leader().avoided().fullDevices().isEmpty();
-        health.states().suspectExtents().forEach(this::addSuspect);
+        Stream.concat(health.states().suspectExtents(), health.states().extentsWithBadBlocks())
+                .distinct()
+                .forEach(this::addImpaired);
         for (DeviceRow device : tables.devices().rows()) {
             if (health.states().hung().contains(device.id())) {
                 addVolumes(device.id(), affected);
@@ -125,16 +127,17 @@ public final class ClusterHealth {
         return candidates;
     }
 
-    private void addSuspect(ExtentRow extent) {
+    private void addImpaired(ExtentRow extent) {
         if (DrillRule.isTemporary(tables, extent.volume())) {
             return;
         }
         affected.add(extent.volume());
         int wanted = tables.volumes().require(extent.volume()).policy().mirrors();
         ExtentMembers members = health.states().members(extent);
-        if (!members.suspect().isEmpty() && ExtentMembers.servers(members.kept()).size() < wanted) {
+        int whole = health.states().wholeCopies(members.kept()).size();
+        if (whole < wanted && whole < ExtentMembers.servers(members.reachable()).size()) {
             degradedIds.add(extent.volume());
-            suspectExtents += ExtentMembers.servers(members.reachable()).size() < wanted ? 0 : 1;
+            impairedExtents += ExtentMembers.servers(members.reachable()).size() < wanted ? 0 : 1;
         }
     }
 
@@ -190,9 +193,9 @@ public final class ClusterHealth {
         return degradedIds;
     }
 
-    /** Returns the number of extents that lack mirrors only because some are suspect. */
-    public int suspectExtents() {
-        return suspectExtents;
+    /** Returns the number of extents that lack mirrors only because some are suspect or damaged. */
+    public int impairedExtents() {
+        return impairedExtents;
     }
 
     /** Returns the number of available volumes whose writes wait for more copies. */

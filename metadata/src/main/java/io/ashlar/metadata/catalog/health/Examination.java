@@ -111,7 +111,9 @@ final class Examination {
     private void examine(ExtentRow extent) {
         ExtentMembers members = health.states().members(extent);
         Set<ServerId> copies = ExtentMembers.servers(members.kept());
-        usable = Math.min(usable, copies.size());
+        Set<ServerId> whole = health.states().wholeCopies(members.kept());
+        // Damaged mirrors can make up one copy together.
+        usable = Math.min(usable, Math.max(whole.size(), Math.min(1, copies.size())));
         reachable = Math.min(reachable, ExtentMembers.servers(members.reachable()).size());
         inSync =
                 Math.min(
@@ -139,14 +141,15 @@ final class Examination {
                                 copies,
                                 volume.policy().minCopies(),
                                 FailureTolerance.Limit.MIRRORS));
-        // A takeover without a trusted member needs all members.
-        Set<ServerId> needed =
-                members.trusted().isEmpty() ? ExtentMembers.servers(members.reachable()) : copies;
+        // A takeover without a trusted member needs all members, and so do reads without a whole
+        // one.
+        boolean needsAll = members.trusted().isEmpty() || whole.isEmpty();
+        Set<ServerId> needed = needsAll ? ExtentMembers.servers(members.reachable()) : whole;
         reads =
                 reads.min(
                         machines.margin(
                                 needed,
-                                members.trusted().isEmpty() ? needed.size() : 1,
+                                needsAll ? needed.size() : 1,
                                 FailureTolerance.Limit.MIRRORS));
     }
 
@@ -218,6 +221,11 @@ final class Examination {
     /** Adds the mirrors that the tables alone would show as usable, or as resyncing. */
     private void addUnusable(ExtentRow extent, ExtentMembers members) {
         members.suspect().forEach(at -> addMirror(VolumeFault.Kind.SUSPECT, at));
+        if (!health.states().damage().mirrors().isEmpty()) {
+            members.reachable().stream()
+                    .filter(at -> health.states().isDamaged(at.mirror()))
+                    .forEach(at -> addMirror(VolumeFault.Kind.MIRROR_DAMAGED, at));
+        }
         if (health.states().hung().isEmpty() && health.leader().cutOff().isEmpty()) {
             return;
         }

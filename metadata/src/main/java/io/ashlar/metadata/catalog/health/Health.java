@@ -43,7 +43,7 @@ public final class Health {
         this.peersDown = peersDown;
         this.states = new MirrorStates(tables, leader);
         this.machines = new Machines(tables, states.availability(), leader.peers(), peersDown);
-        this.lost = new LostBlocks(tables, leader, states);
+        this.lost = new LostBlocks(tables, states);
         this.parents = new Parents(tables, states, machines, lost);
         this.keys = new Keys(leader.reports(), machines);
         this.space = new FreeSpace(tables, leader);

@@ -4,8 +4,8 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
+import io.ashlar.metadata.catalog.rules.ReportedDamage;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.ExtentRow;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
-import java.util.stream.Collectors;
 
 /**
  * Finds the blocks that are known to be bad on every reachable in-sync mirror. Its cost follows the
@@ -32,34 +31,25 @@ import java.util.stream.Collectors;
  */
 final class LostBlocks {
 
-    /** An extent, and the reports for each of its reachable in-sync mirrors. */
-    private record Damaged(ExtentRow extent, List<List<DamagedPage>> mirrors) {}
+    /** An extent, and its reachable in-sync mirrors. */
+    private record Damaged(ExtentRow extent, List<MirrorId> mirrors) {}
 
     private final TablesView tables;
+    private final ReportedDamage damage;
     private final Map<VolumeId, List<Damaged>> volumes = new TreeMap<>();
     private final Map<SnapshotKey, List<LostRange>> examined = new HashMap<>();
 
-    LostBlocks(TablesView tables, LeaderView leader, MirrorStates states) {
+    LostBlocks(TablesView tables, MirrorStates states) {
         this.tables = tables;
-        Map<MirrorId, List<DamagedPage>> reported =
-                leader.reports().values().stream()
-                        .flatMap(report -> report.load().deviceChecks().stream())
-                        .flatMap(checks -> checks.damaged().stream())
-                        .collect(Collectors.groupingBy(DamagedPage::mirror));
+        this.damage = states.damage();
         List<ExtentRow> extents =
-                reported.keySet().stream()
-                        .flatMap(mirror -> tables.locations().get(mirror).stream())
-                        .map(LocationRow::extent)
-                        .distinct()
-                        .flatMap(id -> tables.extents().get(id).stream())
+                states.extentsWithBadBlocks()
                         .sorted(Comparator.comparingInt(ExtentRow::index))
                         .toList();
         for (ExtentRow extent : extents) {
-            List<List<DamagedPage>> mirrors =
-                    states.members(extent).reachable().stream()
-                            .map(at -> reported.getOrDefault(at.mirror(), List.of()))
-                            .toList();
-            if (!mirrors.isEmpty() && mirrors.stream().noneMatch(List::isEmpty)) {
+            List<MirrorId> mirrors =
+                    states.members(extent).reachable().stream().map(LocationRow::mirror).toList();
+            if (!mirrors.isEmpty() && damage.mirrors().containsAll(mirrors)) {
                 volumes.computeIfAbsent(extent.volume(), _ -> new ArrayList<>())
                         .add(new Damaged(extent, mirrors));
             }
@@ -104,29 +94,15 @@ final class LostBlocks {
             VolumeRow volume = tables.volumes().require(id);
             int index = damaged.extent.index();
             long seq = seqOfExtent.applyAsLong(index);
-            List<Map<Integer, BitSet>> mirrors =
-                    damaged.mirrors.stream().map(pages -> badAt(pages, seq)).toList();
-            mirrors.getFirst()
-                    .forEach((page, lost) -> {
-                        mirrors.forEach(other -> lost.and(other.getOrDefault(page, new BitSet())));
-                        addRuns(
-                                volume,
-                                index * volume.extentBytes()
-                                        + (long) page * Blocks.PER_PAGE * Blocks.SIZE,
-                                lost,
-                                ranges);
-                    });
+            for (int page : damage.pages(damaged.mirrors.getFirst())) {
+                addRuns(
+                        volume,
+                        index * volume.extentBytes() + (long) page * Blocks.PER_PAGE * Blocks.SIZE,
+                        damage.badOnAll(damaged.mirrors, page, seq),
+                        ranges);
+            }
         }
         return ranges;
-    }
-
-    private static Map<Integer, BitSet> badAt(List<DamagedPage> pages, long seq) {
-        Map<Integer, BitSet> bad = new TreeMap<>();
-        pages.stream()
-                .filter(page -> page.affects(seq))
-                .forEach(page ->
-                        bad.computeIfAbsent(page.page(), _ -> new BitSet()).or(page.blocks()));
-        return bad;
     }
 
     private static void addRuns(

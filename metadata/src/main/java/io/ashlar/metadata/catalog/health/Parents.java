@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.ExtentCut;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Examines the snapshots from which clones read. Reading a snapshot needs no takeover, so any
@@ -134,10 +136,11 @@ final class Parents {
             return Dependency.of(
                     VolumeFault.of(VolumeFault.Kind.PARENT_OVERRIDDEN, List.of(), name));
         }
+        Set<ServerId> whole = states.wholeCopies(members.reachable());
+        Set<ServerId> all = ExtentMembers.servers(members.reachable());
         return Dependency.of(
-                machines.margin(
-                        ExtentMembers.servers(members.reachable()),
-                        1,
-                        FailureTolerance.Limit.PARENT));
+                whole.isEmpty()
+                        ? machines.margin(all, all.size(), FailureTolerance.Limit.PARENT)
+                        : machines.margin(whole, 1, FailureTolerance.Limit.PARENT));
     }
 }

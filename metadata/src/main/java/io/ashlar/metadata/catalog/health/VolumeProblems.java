@@ -77,12 +77,10 @@ final class VolumeProblems {
                                 servers(
                                         volume,
                                         (extent, at) -> extent.rolledBack().contains(at.mirror())))
+                        + cause("lost power", servers(condition, VolumeFault.Kind.SUSPECT))
                         + cause(
-                                "lost power",
-                                condition
-                                        .fault(VolumeFault.Kind.SUSPECT)
-                                        .map(VolumeFault::servers)
-                                        .orElse(List.of()))
+                                "bad blocks, which are being repaired",
+                                servers(condition, VolumeFault.Kind.MIRROR_DAMAGED))
                         + cause(
                                 "not reachable",
                                 servers(
@@ -115,6 +113,10 @@ final class VolumeProblems {
         return servers.isEmpty()
                 ? ""
                 : "; " + what + ": " + Placement.names(new TreeSet<>(servers));
+    }
+
+    private static List<ServerId> servers(VolumeCondition condition, VolumeFault.Kind kind) {
+        return condition.fault(kind).map(VolumeFault::servers).orElse(List.of());
     }
 
     private List<ServerId> servers(VolumeRow volume, BiPredicate<ExtentRow, LocationRow> wanted) {

@@ -224,6 +224,8 @@ public final class MaintenanceRule {
                                         : "avoided, as 'ashlar explain' shows"));
             } else if (!extent.current().contains(mirror)) {
                 causes.add("its mirror on " + at + " is not in sync");
+            } else if (states.isDamaged(mirror)) {
+                causes.add("its mirror on " + at + " has bad blocks, which are being repaired");
             } else if (!states.isCopy(mirror)) {
                 causes.add("its mirror on " + at + " lost power or hangs");
             }

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentMembers.State;
@@ -11,6 +12,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -25,6 +27,7 @@ public final class MirrorStates {
     private final Map<DeviceId, DeviceChecks> checked = new HashMap<>();
     private final Set<DeviceId> hung = new HashSet<>();
     private final Set<MirrorId> suspects = new HashSet<>();
+    private final ReportedDamage damage = new ReportedDamage();
     private final Set<DeviceId> missing;
     private final TablesView tables;
 
@@ -43,6 +46,7 @@ public final class MirrorStates {
         checks.checked().forEach(device -> checked.put(device, checks));
         hung.addAll(checks.hung());
         suspects.addAll(checks.suspects());
+        checks.damaged().forEach(damage::add);
     }
 
     public Availability availability() {
@@ -65,10 +69,36 @@ public final class MirrorStates {
         return checked.containsKey(at.device());
     }
 
-    /** Whether a mirror is reachable, and not known to be suspect. */
+    /** Whether a mirror is reachable, and not known to be suspect or damaged. */
     public boolean isCopy(MirrorId mirror) {
         State state = of(tables.locations().require(mirror));
-        return state == State.TRUSTED || state == State.UNREPORTED;
+        return (state == State.TRUSTED || state == State.UNREPORTED) && !isDamaged(mirror);
+    }
+
+    public ReportedDamage damage() {
+        return damage;
+    }
+
+    /**
+     * Whether a mirror is no whole copy, because it has a bad block that another reachable member
+     * can read. A block that is bad on all of them is lost, whichever fails.
+     */
+    public boolean isDamaged(MirrorId mirror) {
+        if (!damage.mirrors().contains(mirror)) {
+            return false;
+        }
+        ExtentRow extent = tables.extents().require(tables.locations().require(mirror).extent());
+        List<MirrorId> members =
+                members(extent).reachable().stream().map(LocationRow::mirror).toList();
+        return members.contains(mirror) && damage.isWorseThanAny(mirror, members);
+    }
+
+    /** Returns the servers of those of these mirrors that are not damaged. */
+    public Set<ServerId> wholeCopies(List<LocationRow> mirrors) {
+        return ExtentMembers.servers(
+                damage.mirrors().isEmpty()
+                        ? mirrors
+                        : mirrors.stream().filter(at -> !isDamaged(at.mirror())).toList());
     }
 
     /** Returns the devices whose mirrors are unreachable, including the hung ones. */
@@ -86,7 +116,16 @@ public final class MirrorStates {
      * order of those mirrors' ids. The stream reads the tables lazily.
      */
     public Stream<ExtentRow> suspectExtents() {
-        return suspects.stream()
+        return extentsOf(suspects);
+    }
+
+    /** Like {@link #suspectExtents}, for the mirrors with a bad block. */
+    public Stream<ExtentRow> extentsWithBadBlocks() {
+        return extentsOf(damage.mirrors());
+    }
+
+    private Stream<ExtentRow> extentsOf(Set<MirrorId> mirrors) {
+        return mirrors.stream()
                 .sorted()
                 .flatMap(mirror -> tables.locations().get(mirror).stream())
                 .filter(at -> !missing.contains(at.device()))
