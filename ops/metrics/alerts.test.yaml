@@ -443,6 +443,7 @@ tests:
   - {series: 'ashlar_cluster_problems{kind="certificate-expired"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="token-expiring"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="not-redundant"}', values: '1x16 0x2'}
+  - {series: 'ashlar_cluster_problems{kind="tables-rebuilt"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="device-filling"}', values: '1x16 0x2'}
   - {series: 'ashlar_cluster_problems{kind="no-spare-capacity"}', values: '1x16 0x2'}
   promql_expr_test:
@@ -453,6 +454,7 @@ tests:
     - {labels: '{alertname="AshlarCertificateExpired"}', value: 1}
     - {labels: '{alertname="AshlarTokenExpiring"}', value: 1}
     - {labels: '{alertname="AshlarNotRedundant"}', value: 1}
+    - {labels: '{alertname="AshlarTablesRebuilt"}', value: 1}
     - {labels: '{alertname="AshlarDeviceFilling"}', value: 1}
     - {labels: '{alertname="AshlarNoSpareCapacity"}', value: 1}
   - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'

@@ -448,6 +448,14 @@ groups:
       summary: The metadata group has fewer than three peers
       description: The loss of one machine can stop the cluster. Join more machines.
       command: ashlar status
+  - alert: AshlarTablesRebuilt
+    expr: max(ashlar_cluster_problems{kind="tables-rebuilt"}) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: The mapping tables were rebuilt without their schedules
+      description: No snapshots or backups are made until you create the schedules again.
+      command: ashlar status
   - alert: AshlarTokenExpiring
     expr: max(ashlar_cluster_problems{kind="token-expiring"}) > 0
     for: 15m

@@ -459,6 +459,7 @@ public final class RowCodec {
                         .setNextMirror(row.next().nextMirror())
                         .setSnapshotsEnded(row.snapshotsEnded())
                         .setNextNvmeSlot(row.nextNvmeSlot())
+                        .setRebuilt(row.rebuilt())
                         .setBalancerDisabled(!row.balancerEnabled());
         row.id().ifPresent(id -> p.setId(IdCodec.uuid(id.value())));
         if (!row.settings().equals(ClusterSettings.DEFAULT)) {
@@ -481,7 +482,8 @@ public final class RowCodec {
                         ranges(p.getSpared().getVolumesList()),
                         ranges(p.getSpared().getMirrorsList())),
                 !p.getBalancerDisabled(),
-                p.getNextNvmeSlot());
+                p.getNextNvmeSlot(),
+                p.getRebuilt());
     }
 
     private static Rows.SparedIds encode(SparedIds spared) {

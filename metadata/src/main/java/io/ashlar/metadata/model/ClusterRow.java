@@ -16,6 +16,8 @@ import java.util.Optional;
  *     an export of an earlier group that may have used them
  * @param balancerEnabled whether the leader moves mirrors to correct classes, zones and fill
  * @param nextNvmeSlot the slot at which the search for a free one starts ({@link NvmePort#slot})
+ * @param rebuilt whether the tables were rebuilt from devices, and the operator has not switched
+ *     the balancer since, which is the last step of that recovery
  */
 public record ClusterRow(
         Optional<ClusterId> id,
@@ -24,23 +26,13 @@ public record ClusterRow(
         long snapshotsEnded,
         SparedIds spared,
         boolean balancerEnabled,
-        int nextNvmeSlot) {
+        int nextNvmeSlot,
+        boolean rebuilt) {
 
     /** The row before the cluster is formed. */
     public static final ClusterRow UNFORMED =
             new ClusterRow(
                     Optional.empty(), Counters.FIRST, ClusterSettings.DEFAULT, 0, SparedIds.NONE);
-
-    /** Creates the row of a cluster in which no server has listened for NVMe. */
-    public ClusterRow(
-            Optional<ClusterId> id,
-            Counters next,
-            ClusterSettings settings,
-            long snapshotsEnded,
-            SparedIds spared,
-            boolean balancerEnabled) {
-        this(id, next, settings, snapshotsEnded, spared, balancerEnabled, 0);
-    }
 
     /** Creates a row with the balancer enabled. */
     public ClusterRow(
@@ -49,17 +41,25 @@ public record ClusterRow(
             ClusterSettings settings,
             long snapshotsEnded,
             SparedIds spared) {
-        this(id, next, settings, snapshotsEnded, spared, true, 0);
+        this(id, next, settings, snapshotsEnded, spared, true, 0, false);
     }
 
-    /** Returns a copy with the balancer enabled or disabled. */
+    /** Returns a copy with the balancer enabled or disabled, which ends {@link #rebuilt}. */
     public ClusterRow withBalancerEnabled(boolean enabled) {
-        return new ClusterRow(id, next, settings, snapshotsEnded, spared, enabled, nextNvmeSlot);
+        return new ClusterRow(
+                id, next, settings, snapshotsEnded, spared, enabled, nextNvmeSlot, false);
+    }
+
+    /** Returns a copy for rebuilt tables. The balancer is off, because device classes are lost. */
+    public ClusterRow asRebuilt() {
+        return new ClusterRow(
+                id, next, settings, snapshotsEnded, spared, false, nextNvmeSlot, true);
     }
 
     /** Returns a copy whose search for a free NVMe slot starts at this one. */
     public ClusterRow withNextNvmeSlot(int slot) {
-        return new ClusterRow(id, next, settings, snapshotsEnded, spared, balancerEnabled, slot);
+        return new ClusterRow(
+                id, next, settings, snapshotsEnded, spared, balancerEnabled, slot, rebuilt);
     }
 
     /** Returns a copy with this cluster id. */
@@ -71,25 +71,40 @@ public record ClusterRow(
                 snapshotsEnded,
                 spared,
                 balancerEnabled,
-                nextNvmeSlot);
+                nextNvmeSlot,
+                rebuilt);
     }
 
     /** Returns a copy with these id counters. */
     public ClusterRow withNext(Counters counters) {
         return new ClusterRow(
-                id, counters, settings, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
+                id,
+                counters,
+                settings,
+                snapshotsEnded,
+                spared,
+                balancerEnabled,
+                nextNvmeSlot,
+                rebuilt);
     }
 
     /** Returns a copy with these settings. */
     public ClusterRow withSettings(ClusterSettings changed) {
         return new ClusterRow(
-                id, next, changed, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot);
+                id, next, changed, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot, rebuilt);
     }
 
     /** Returns a copy that counts {@code more} additional removed snapshots. */
     public ClusterRow withSnapshotsEnded(int more) {
         return new ClusterRow(
-                id, next, settings, snapshotsEnded + more, spared, balancerEnabled, nextNvmeSlot);
+                id,
+                next,
+                settings,
+                snapshotsEnded + more,
+                spared,
+                balancerEnabled,
+                nextNvmeSlot,
+                rebuilt);
     }
 
     /** Returns a copy whose counters jump to {@code beyond}, and that records the skipped ids. */
@@ -101,7 +116,8 @@ public record ClusterRow(
                 snapshotsEnded,
                 spared.and(next, beyond),
                 balancerEnabled,
-                nextNvmeSlot);
+                nextNvmeSlot,
+                rebuilt);
     }
 
     /** Returns the mirror ids that these tables have allocated. */

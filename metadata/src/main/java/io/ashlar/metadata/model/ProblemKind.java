@@ -215,6 +215,12 @@ public enum ProblemKind {
             Subject.NONE,
             "AshlarNotRedundant",
             "operate/machines.md#the-metadata-group"),
+    TABLES_REBUILT(
+            "tables-rebuilt",
+            Severity.NOTICE,
+            Subject.NONE,
+            "AshlarTablesRebuilt",
+            "operate/recovery.md#tables-from-devices"),
     DEVICE_FILLING(
             "device-filling",
             Severity.ADVANCE_WARNING,

@@ -11,9 +11,9 @@ import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.ops.report.CheckReport;
 import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.tables.Agreement;
-import io.ashlar.ops.tables.BlockSizes;
 import io.ashlar.ops.tables.CompressedVolumes;
 import io.ashlar.ops.tables.Rebuild;
+import io.ashlar.ops.tables.RebuiltSettings;
 import io.ashlar.ops.tables.Survey;
 import io.ashlar.ops.tables.TableExport;
 import io.ashlar.ops.tables.TableText;
@@ -80,21 +80,22 @@ public final class TableFiles {
     public static RebuildReport rebuild(
             List<Path> descriptions,
             Rebuild.Answers answers,
-            BlockSizes blockSizes,
+            RebuiltSettings settings,
             Optional<Path> out) {
         Rebuild.Result result =
                 Rebuild.of(descriptions.stream().map(Survey::read).toList(), answers);
         List<TableRow> rows =
                 result.open()
                         ? List.of()
-                        : CompressedVolumes.in(descriptions)
-                                .applyTo(blockSizes.applyTo(result.rows()));
-        boolean writes = out.isPresent() && !result.open();
+                        : settings.applyTo(
+                                CompressedVolumes.in(descriptions).applyTo(result.rows()));
+        boolean writes = out.isPresent() && !result.open() && settings.complete();
         if (writes) {
             TableText.write(out.get(), TableText.Source.DEVICES, rows::forEach);
         }
         return new RebuildReport(
                 result.devicesOpen(),
+                !settings.complete(),
                 result.volumes(),
                 result.mirrors(),
                 result.questions().stream()

@@ -368,7 +368,7 @@ final class MetadataCommand implements Runnable, CheckedOptions {
             description = {
                 "Rebuilds the mapping tables from device descriptions. It writes "
                         + "only the output file.",
-                "If a volume may be incomplete, nothing is written until you accept it or leave it out with the options."
+                "Nothing is written until you confirm the volumes' settings, and accept or leave out each volume that may be incomplete."
             })
     int rebuild(
             @Parameters(
@@ -385,7 +385,7 @@ final class MetadataCommand implements Runnable, CheckedOptions {
                     Optional<Path> out,
             @Mixin RebuildOptions options) {
         RebuildReport report =
-                TableFiles.rebuild(descriptions, options.answers(), options.blockSizes(), out);
+                TableFiles.rebuild(descriptions, options.answers(), options.settings(), out);
         session.print(report);
         return report.open() ? ExitCode.SOFTWARE : ExitCode.OK;
     }

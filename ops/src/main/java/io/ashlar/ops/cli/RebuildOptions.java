@@ -2,9 +2,9 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.tables.BlockSizes;
 import io.ashlar.ops.tables.Rebuild;
 import io.ashlar.ops.tables.Rebuild.Missing;
+import io.ashlar.ops.tables.RebuiltSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 
 /**
  * The options with which an operator answers the questions of {@code ashlar metadata rebuild}:
- * whether any devices are missing, and whether to recover or leave out each volume that may be
- * incomplete.
+ * whether any devices are missing, which settings the volumes have, and whether to recover or leave
+ * out each volume that may be incomplete.
  */
 final class RebuildOptions {
 
@@ -60,11 +60,25 @@ final class RebuildOptions {
             split = ",",
             paramLabel = "NAME=BYTES",
             description =
-                    "The block size of a volume or clone, such as db=4096. Devices do not record it, so all others get 512.")
+                    "The block size of a volume or clone, such as db=4096. Devices do not record it.")
     private Map<String, Integer> blockSizes = new HashMap<>();
 
-    BlockSizes blockSizes() {
-        return new BlockSizes(blockSizes);
+    @Option(
+            names = "--set",
+            split = ",",
+            paramLabel = "NAME:SETTING=VALUE",
+            description =
+                    "A setting of a volume, named as in 'volume set', such as db:min-copies=3 or db:delete-protection=true. Devices do not record it.")
+    private Map<String, String> settings = new HashMap<>();
+
+    @Option(
+            names = "--default-settings",
+            description =
+                    "Confirms that the volumes have 512-byte blocks and default settings, except as given with --block-size and --set.")
+    private boolean defaultSettings;
+
+    RebuiltSettings settings() {
+        return new RebuiltSettings(blockSizes, RebuiltSettings.parse(settings), defaultSettings);
     }
 
     Rebuild.Answers answers() {

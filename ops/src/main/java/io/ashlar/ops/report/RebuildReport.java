@@ -8,13 +8,19 @@ import java.util.stream.Collectors;
  *
  * @param devicesOpen true until the operator has answered the question whether any devices are
  *     missing
+ * @param settingsOpen true until the operator has confirmed the volumes' settings
  * @param volumes the number of recoverable volumes
  * @param mirrors the number of mirrors of the recoverable volumes
  * @param questions the volumes that need the operator's decision
  * @param written the output file; empty if none was written
  */
 public record RebuildReport(
-        boolean devicesOpen, int volumes, int mirrors, List<Question> questions, String written)
+        boolean devicesOpen,
+        boolean settingsOpen,
+        int volumes,
+        int mirrors,
+        List<Question> questions,
+        String written)
         implements Report {
 
     /** Copies the list. */
@@ -50,7 +56,9 @@ public record RebuildReport(
 
     /** Whether a decision is still missing. */
     public boolean open() {
-        return devicesOpen || questions.stream().anyMatch(question -> !question.answered());
+        return devicesOpen
+                || settingsOpen
+                || questions.stream().anyMatch(question -> !question.answered());
     }
 
     @Override
@@ -67,22 +75,30 @@ public record RebuildReport(
 
                     """);
         }
+        if (settingsOpen) {
+            text.append(
+                    """
+                    Which settings did the volumes have? Devices do not record them.
+                      --block-size NAME=4096: for each volume and clone with 4096-byte blocks
+                      --set NAME:SETTING=VALUE: such as min-copies, delete-protection, device-class or strict-zones
+                      --default-settings: all others are the defaults
+
+                    """);
+        }
         return text.append(
                         "%d volumes with %d mirrors can be recovered.%n"
                                 .formatted(volumes, mirrors))
                 .append(
-                        "Devices do not record block sizes: volumes get 512 bytes, unless you pass --block-size NAME=4096.\n")
-                .append(
                         "Compression is on for the volumes that have compressed blocks, if this version described the devices: check the others with 'ashlar volume show'.\n")
                 .append(
-                        "Not recovered: labels, limits, minimum copies, publications, schedules, replication, tokens and cluster settings.\n")
+                        "Not recovered: labels, publications, schedules, replication, tokens and cluster settings.\n")
                 .append(end())
                 .toString();
     }
 
     private String end() {
         if (!written.isEmpty()) {
-            return "The tables are in %s; 'ashlar metadata import' creates a metadata peer from them.%nThe balancer is off in them: restore any device classes and strict zones, then run 'ashlar settings --balancer on'."
+            return "The tables are in %s; 'ashlar metadata import' creates a metadata peer from them.%nThe balancer is off in them, and 'ashlar status' warns. Restore the devices' classes and what was not recovered, then run 'ashlar settings --balancer on'."
                     .formatted(written);
         }
         return open()

@@ -312,9 +312,8 @@ public final class Rebuild {
                 }
             }
         }
-        // The volumes' device classes and zone rules are lost, and the balancer would ignore them.
         return ClusterRow.UNFORMED
-                .withBalancerEnabled(false)
+                .asRebuilt()
                 .withId(new ClusterId(inventory.cluster()))
                 .withNext(new Counters(volume + 1, extent + 1, mirror + 1));
     }

@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.Remedy;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.explain.Overview;
@@ -66,6 +67,18 @@ class ClusterRemediesTest extends Remedies {
                     "ops/csi/share/SharesTest#aServerThatIsNotReadyForAMinuteIsAProblemOfTheCluster",
                     ProblemKind.NO_SPARE_CAPACITY.id(),
                     "metadata/catalog/SpareCapacityTest#theAdvisedDeviceEndsTheWarning");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"on", "off"})
+    @Covers(problems = ProblemKind.TABLES_REBUILT)
+    void rebuiltTablesAreAProblemUntilTheRecoveryIsEnded(String balancer) {
+        Tables tables = (Tables) site.catalog.tables();
+        tables.putCluster(tables.cluster().asRebuilt());
+        finding("status", "rebuilt without their schedules")
+                .perform("settings --balancer", _ -> ashlar("settings --balancer " + balancer))
+                .assertGone();
+        assertHealthy();
+    }
 
     @Test
     void everyRemedyIsAValidCommandWithAControlInTheConsole() throws IOException {

@@ -203,6 +203,7 @@ class EveryOptionTest {
             case "STORE", "FILE", "DIR" -> directory.toString();
             case "KEY=VALUE" -> "tier=gold";
             case "NAME=BYTES" -> "db=4096";
+            case "NAME:SETTING=VALUE" -> "db:min-copies=2";
             case "VOLUME@NAME", "VOLUME[@NAME]" -> "db@monday";
             case "DURATION" -> "2s";
             case "PERIOD" -> "1d";

@@ -81,11 +81,12 @@ class MetadataRebuildIT {
                                             "rebuild",
                                             "--all-devices",
                                             "--block-size=second=4096",
+                                            "--set=first:delete-protection=true",
+                                            "--default-settings",
                                             "--out",
                                             tables),
                                     described));
             assertTrue(found.contains("3 volumes with 27 mirrors"), found);
-            assertTrue(found.contains("Devices do not record block sizes"), found);
             String agree =
                     cluster.ashlar(
                             words(List.of("metadata", "check", "--tables", tables), described));
@@ -117,6 +118,8 @@ class MetadataRebuildIT {
             io(cluster, "second", "read -P 2 0 96M");
             io(cluster, "third", "read -P 3 0 96M");
 
+            String status = cluster.ashlar("status");
+            assertTrue(status.contains("rebuilt without their schedules"), status);
             String shown = cluster.ashlar("volume", "show", "second");
             assertTrue(shown.contains("block size\n4096 bytes"), shown);
 

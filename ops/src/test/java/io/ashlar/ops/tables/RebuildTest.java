@@ -147,6 +147,7 @@ class RebuildTest {
     void theBalancerIsOffBecausePlacementRulesAreLost() {
         volume(5, "db", List.of());
         assertFalse(tables(Rebuild.of(servers(), NONE)).cluster().balancerEnabled());
+        assertTrue(tables(Rebuild.of(servers(), NONE)).cluster().rebuilt());
     }
 
     @Test

@@ -2,16 +2,21 @@ package io.ashlar.ops.tables;
 
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
+import io.ashlar.metadata.catalog.TableCopy;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.ops.action.TableFiles;
+import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.tables.ServerWords.DeviceWords;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
 import java.io.IOException;
@@ -126,12 +131,7 @@ class SurveyTest {
         Path tables = directory.resolve("tables");
         Survey.write(file, withMirror(List.of(Lineage.NONE)), new CompressedVolumes(List.of(2L)));
 
-        TableFiles.rebuild(
-                List.of(file),
-                new Rebuild.Answers(
-                        Set.of(), true, Set.of(), Rebuild.Missing.NONE, true, "root", 5000),
-                new BlockSizes(Map.of()),
-                Optional.of(tables));
+        rebuild(file, tables, true);
 
         List<VolumeCompression> settings = new ArrayList<>();
         TableText.read(
@@ -142,5 +142,29 @@ class SurveyTest {
                     }
                 });
         assertEquals(List.of(VolumeCompression.ZSTD), settings);
+    }
+
+    @Test
+    void noTablesAreWrittenUntilTheSettingsAreConfirmed() {
+        Path file = directory.resolve("a.json");
+        Path tables = directory.resolve("tables");
+        Survey.write(file, withMirror(List.of(Lineage.NONE)));
+
+        assertTrue(rebuild(file, tables, false).open());
+        assertTrue(Files.notExists(tables));
+
+        assertFalse(rebuild(file, tables, true).open());
+        MemoryTables read = new MemoryTables();
+        TableText.read(tables, row -> TableCopy.put(read, row));
+        assertTrue(read.cluster().rebuilt());
+    }
+
+    private static RebuildReport rebuild(Path description, Path tables, boolean confirmed) {
+        return TableFiles.rebuild(
+                List.of(description),
+                new Rebuild.Answers(
+                        Set.of(), true, Set.of(), Rebuild.Missing.NONE, true, "root", 5000),
+                new RebuiltSettings(Map.of(), Map.of(), confirmed),
+                Optional.of(tables));
     }
 }

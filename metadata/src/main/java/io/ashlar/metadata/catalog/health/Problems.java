@@ -151,6 +151,12 @@ public final class Problems {
         problems.addAll(FillingDevices.find(tables, leader, users));
         problems.addAll(SpareCapacity.find(tables, leader));
         problems.addAll(GroupRedundancy.find(tables, leader));
+        if (tables.cluster().rebuilt()) {
+            problems.add(
+                    ProblemKind.TABLES_REBUILT.of(
+                            "",
+                            "the mapping tables were rebuilt without their schedules, so no snapshots or backups are made: create the schedules, selectors, replication groups and notification receivers again, then run 'ashlar settings --balancer on'"));
+        }
         problems.addAll(new HostHealth(tables, leader).problems());
         leader.reports().values().stream()
                 .findAny()

@@ -31,7 +31,7 @@ final class MovePlans {
     }
 
     static Decision switchBalancer(TablesView tables, Command.SwitchBalancer c) {
-        return tables.cluster().balancerEnabled() == c.enabled()
+        return tables.cluster().balancerEnabled() == c.enabled() && !tables.cluster().rebuilt()
                 ? DONE
                 : new Proposed(new Event.BalancerSwitched(c.enabled()));
     }
