@@ -185,7 +185,7 @@ public final class Driver implements AutoCloseable {
         }
         Optional<Disks> disks = Optional.empty();
         if (mode != Mode.CONTROLLER) {
-            checkNothingUsesTheOtherProtocol(options);
+            checkNothingIsAttachedAnotherWay(options);
             Function<String, List<HostPort>> servers =
                     volume -> cluster.servers(volume, options.name());
             String id =
@@ -228,7 +228,7 @@ public final class Driver implements AutoCloseable {
                     new Heartbeats(
                             cluster,
                             options.name(),
-                            () -> attachedVolumes(options),
+                            () -> attachedVolumes(options.way(), options.notes()),
                             node::releaseIfFenced);
             stops.add(
                     Thread.ofPlatform().daemon().name("heartbeats").start(heartbeats::repeat)
@@ -263,11 +263,11 @@ public final class Driver implements AutoCloseable {
                 new EarlierBackups(cluster, options.restoreWait()));
     }
 
-    private static List<String> attachedVolumes(NodeOptions node) {
-        return switch (node.way()) {
+    private static List<String> attachedVolumes(Way way, Path notes) {
+        return switch (way) {
             case KERNEL -> KernelDisks.volumes().toList();
-            case FUSE -> FuseDisks.volumes(node.notes()).toList();
-            case NVME -> new NvmeNotes(node.notes()).volumes();
+            case FUSE -> FuseDisks.volumes(notes).toList();
+            case NVME -> new NvmeNotes(notes).volumes();
         };
     }
 
@@ -293,7 +293,7 @@ public final class Driver implements AutoCloseable {
             NodeOptions node, Disks disks, DriverOptions options, List<Runnable> stops) {
         Trims trims =
                 new Trims(
-                        Trims.Host.local(() -> attachedVolumes(node), disks),
+                        Trims.Host.local(() -> attachedVolumes(node.way(), node.notes()), disks),
                         Trims.Timeouts.DEFAULT);
         options.trimEvery()
                 .ifPresent(every -> {
@@ -305,16 +305,16 @@ public final class Driver implements AutoCloseable {
     }
 
     /** The plugin would report such a volume as unstaged, without flushing or detaching it. */
-    static void checkNothingUsesTheOtherProtocol(NodeOptions options) {
+    static void checkNothingIsAttachedAnotherWay(NodeOptions options) {
         List<String> volumes =
-                options.way() == Way.NVME
-                        ? Stream.concat(KernelDisks.volumes(), FuseDisks.volumes(options.notes()))
-                                .toList()
-                        : new NvmeNotes(options.notes()).volumes();
+                Stream.of(Way.values())
+                        .filter(way -> way != options.way())
+                        .flatMap(way -> attachedVolumes(way, options.notes()).stream())
+                        .toList();
         if (!volumes.isEmpty()) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    "this node has attached %s with another protocol: restore the previous --attach, and drain the node before you change it"
+                    "this node has attached %s in another way: restore the previous --attach, and drain the node before you change it"
                             .formatted(volumes));
         }
     }

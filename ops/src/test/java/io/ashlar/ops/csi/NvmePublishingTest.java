@@ -143,17 +143,23 @@ class NvmePublishingTest {
     }
 
     @Test
-    void thePluginDoesNotStartWhileVolumesUseTheOtherProtocol(@TempDir Path notes)
+    void thePluginDoesNotStartWhileVolumesAreAttachedAnotherWay(@TempDir Path notes)
             throws IOException {
         listen(4420);
         new NvmeNotes(notes).write("data", NvmeTarget.of(publish("data", NODE)));
         Files.writeString(Files.createDirectory(notes.resolve("log")).resolve("export"), "log:1");
 
-        Map.of(Driver.Way.NVME, "[log]", Driver.Way.FUSE, "[data]", Driver.Way.KERNEL, "[data]")
+        Map.of(
+                        Driver.Way.NVME,
+                        "[log]",
+                        Driver.Way.FUSE,
+                        "[data]",
+                        Driver.Way.KERNEL,
+                        "[log, data]")
                 .forEach((way, volumes) -> {
                     var options =
                             new Driver.NodeOptions("worker-1", Optional.empty(), way, 0, notes);
-                    assertFails(volumes, () -> Driver.checkNothingUsesTheOtherProtocol(options));
+                    assertFails(volumes, () -> Driver.checkNothingIsAttachedAnotherWay(options));
                 });
     }
 
