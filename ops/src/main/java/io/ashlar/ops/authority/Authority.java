@@ -89,11 +89,13 @@ final class Authority {
                 now,
                 lifetime,
                 builder -> {
+                    // qemu before November 2025 refuses a critical keyUsage that lacks
+                    // keyEncipherment, which an EC key must not have.
                     builder.addExtension(
                                     Extension.basicConstraints, true, new BasicConstraints(false))
                             .addExtension(
                                     Extension.keyUsage,
-                                    true,
+                                    false,
                                     new KeyUsage(KeyUsage.digitalSignature));
                     List<KeyPurposeId> purposes =
                             new ArrayList<>(List.of(KeyPurposeId.id_kp_clientAuth));
