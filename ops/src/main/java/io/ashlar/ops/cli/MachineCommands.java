@@ -10,6 +10,7 @@ import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.RevokeJoinToken;
 import io.ashlar.metadata.api.Command.SetHostVolumes;
+import io.ashlar.ops.action.volume.HostRights;
 import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.authority.Applicant;
 import io.ashlar.ops.authority.Enrolment;
@@ -123,8 +124,10 @@ final class MachineCommands {
                             description = VOLUMES)
                     List<String> volumes) {
         var _ = session.submit(new SetHostVolumes(name, volumes), Answer.Done.class);
-        session.print(
-                new DoneReport("changed", name, announce(session.withClient(Machines::list))));
+        MachineList list = session.withClient(Machines::list);
+        List<Warning> warnings = announce(list);
+        list.named(name).ifPresent(host -> HostRights.endForbiddenPublications(session, host));
+        session.print(new DoneReport("changed", name, warnings));
     }
 
     @Command(

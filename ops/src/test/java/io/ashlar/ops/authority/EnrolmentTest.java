@@ -14,18 +14,22 @@ import io.ashlar.common.config.ServerCertificate;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.SealingKey;
+import io.ashlar.common.id.MachineNqn;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.nbd.AccessList;
 import io.ashlar.dataplane.nbd.protocol.Access;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.StorageServer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.ops.agent.Agent;
 import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.doctor.CertificateCheck;
 import io.ashlar.ops.process.TlsServer;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -35,6 +39,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -381,5 +386,37 @@ class EnrolmentTest {
         }
 
         assertEquals(Machines.list(cluster), Machines.list(imported));
+    }
+
+    @Test
+    void qemuAcceptsTheKeyUsageBecauseItIsNotCritical() throws IOException, CertificateException {
+        try (InputStream pem = Files.newInputStream(root.resolve("a/cert.pem"))) {
+            X509Certificate issued =
+                    (X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(pem);
+
+            assertTrue(issued.getNonCriticalExtensionOIDs().contains("2.5.29.15"));
+        }
+    }
+
+    @Test
+    void narrowingAHostEndsThePublicationsThatItForbids() {
+        join("h", hostToken());
+        String host = MachineNqn.of("h");
+        cluster.addServer(1);
+        cluster.heartbeat(1, MemoryCluster.CURRENT);
+        cluster.accept(
+                new Command.AdvertiseNvme(
+                        cluster.process(1), Optional.of(new HostPort("127.0.0.1", 4420))));
+        cluster.create("db", 1);
+        cluster.create("log", 1);
+        cluster.snapshot("db", "monday", 1);
+        for (String name : List.of("db", "db@monday", "log")) {
+            cluster.accept(new Command.PublishVolume(name, host, true, true));
+        }
+
+        commands.ashlar("machine set h --volumes log");
+
+        assertEquals(List.of("log"), HostKeyRule.volumes(cluster.tables(), host));
     }
 }
