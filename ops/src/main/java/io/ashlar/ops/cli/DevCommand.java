@@ -44,6 +44,7 @@ final class DevCommand implements Runnable {
     private static final VolumePolicy POLICY = new VolumePolicy(EmbeddedCluster.MEMBERS, 1);
 
     private static final int API_PORT = 281;
+    private static final String NO_CONFIG = "ASHLAR_CONFIG=/dev/null";
 
     private final Session session;
     private final DevClusters devClusters;
@@ -89,8 +90,8 @@ final class DevCommand implements Runnable {
         if (session.tls().isPresent()) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "'dev' listens on loopback only and does not support TLS: omit "
-                            + "--tls, or run separate daemons");
+                    "'dev' listens on loopback only and does not support TLS: omit --tls. On a machine of another cluster, set "
+                            + NO_CONFIG);
         }
         long startNanos = System.nanoTime();
         EmbeddedCluster cluster = EmbeddedCluster.start(directory.toAbsolutePath(), basePort);
@@ -130,8 +131,8 @@ final class DevCommand implements Runnable {
                             cluster.group(),
                             Optional.empty());
             out.printf(
-                    "The API and the console are at %s/; 'ashlar token create' makes a token.%n",
-                    api.url());
+                    "The API and the console are at %s/; '%s token create' makes a token.%n",
+                    api.url(), command(cluster));
             out.println("This link signs in once: " + api.signInLink());
             return Optional.of(api);
         } catch (IOException | StorageException | IllegalArgumentException e) {
@@ -148,7 +149,7 @@ final class DevCommand implements Runnable {
         String group = list(cluster.group());
         try {
             Closeable registration = devClusters.register(group);
-            out.println("In another terminal, try: ashlar status");
+            out.println("In another terminal, try: " + command(cluster) + " status");
             return registration;
         } catch (IOException e) {
             out.printf(
@@ -158,6 +159,12 @@ final class DevCommand implements Runnable {
         } finally {
             out.flush();
         }
+    }
+
+    /** Returns the start of a command that reaches this cluster, and no other of this machine. */
+    private static String command(EmbeddedCluster cluster) {
+        boolean configured = Files.exists(Ashlar.configFile(System.getenv()));
+        return (configured ? NO_CONFIG + " " : "") + "ashlar --metadata " + list(cluster.group());
     }
 
     private void createMissingVolumes() {
