@@ -39,7 +39,7 @@ public final class DurableFile {
 
     /** Creates or replaces a file atomically, with streamed content. */
     public static void replace(Path file, Content content) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".next");
+        Path next = temporary(file);
         // 1. Write and sync a temporary file. 2. Rename it. 3. Sync the directory.
         try (FileChannel channel = FileChannel.open(next, CREATE, TRUNCATE_EXISTING, WRITE);
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel))) {
@@ -56,5 +56,16 @@ public final class DurableFile {
         try (FileChannel names = FileChannel.open(directory, READ)) {
             names.force(true);
         }
+    }
+
+    /** Like {@link #replace(Path, Content)}, for a file that only its owner may read. */
+    public static void replacePrivately(Path file, Content content) throws IOException {
+        Files.deleteIfExists(temporary(file));
+        PrivateFiles.createFile(temporary(file));
+        replace(file, content);
+    }
+
+    private static Path temporary(Path file) {
+        return file.resolveSibling(file.getFileName() + ".next");
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.front;
 import io.ashlar.common.config.ListenFailure;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.dataplane.loop.Buffers;
 import io.ashlar.dataplane.loop.Transport;
 import io.netty.bootstrap.ServerBootstrap;
@@ -115,6 +116,14 @@ public final class Listeners implements AutoCloseable {
             throw new IOException(bound.cause().getMessage(), bound.cause());
         }
         Channel channel = bound.channel();
+        if (address instanceof UnixDomainSocketAddress unix) {
+            try {
+                PrivateFiles.restrictSocket(unix.getPath());
+            } catch (IOException e) {
+                channel.close().awaitUninterruptibly();
+                throw e;
+            }
+        }
         return new Listening(
                 address instanceof UnixDomainSocketAddress ? address : channel.localAddress(),
                 channel);

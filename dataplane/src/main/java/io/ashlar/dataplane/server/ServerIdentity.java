@@ -4,6 +4,7 @@ import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
@@ -45,7 +46,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
             Path file = directory.resolve(FILE);
             if (!Files.exists(file)) {
                 refuseKnown(client, server, directory);
-                Files.createDirectories(directory);
+                PrivateFiles.ensureDirectory(directory);
                 ServerIdentity made = new ServerIdentity(server, UUID.randomUUID(), cluster);
                 made.save(file);
                 return made;
@@ -66,6 +67,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
                                 + cluster
                                 + ": check --metadata");
             }
+            PrivateFiles.ensureDirectory(directory);
             return found;
         } catch (IOException e) {
             throw UnusableDirectory.because(directory, e);
@@ -97,7 +99,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
                     directory + " is already a server's directory: choose another one");
         }
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.ensureDirectory(directory);
             new ServerIdentity(server.id(), server.identity(), cluster).save(file);
         } catch (IOException e) {
             throw UnusableDirectory.because(directory, e);

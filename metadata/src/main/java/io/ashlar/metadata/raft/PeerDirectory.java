@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.FileTree;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.metadata.raft.protocol.Group;
 import io.ashlar.metadata.raft.storage.Disk;
@@ -62,7 +63,7 @@ final class PeerDirectory implements AutoCloseable {
     static PeerDirectory open(PeerConfig config) {
         Path directory = config.directory();
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.ensureDirectory(directory);
             FileChannel lock = lock(directory);
             try {
                 return open(directory, lock, config);

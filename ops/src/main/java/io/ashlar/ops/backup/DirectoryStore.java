@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -155,6 +156,7 @@ final class DirectoryStore implements ObjectStore {
         Path file = file(name);
         Path unfinished = file.resolveSibling(TEMPORARY + UUID.randomUUID());
         try {
+            closeOlderDirectories(name);
             makeParent(file);
             writeDurably(unfinished, bytes);
             try {
@@ -174,6 +176,7 @@ final class DirectoryStore implements ObjectStore {
     public boolean create(String name, byte[] bytes) {
         Path file = file(name);
         try {
+            closeOlderDirectories(name);
             makeParent(file);
             writeDurably(file, bytes);
             return true;
@@ -181,6 +184,27 @@ final class DirectoryStore implements ObjectStore {
             return false;
         } catch (IOException e) {
             throw failed(e);
+        }
+    }
+
+    /**
+     * Closes all directories of the store to other users, if the one of this object is still open,
+     * as 0.3.0 left it. The root and what else it holds belong to the operator.
+     */
+    private void closeOlderDirectories(String name) throws IOException {
+        Path written = root.resolve(Path.of(name).getName(0));
+        if (!Files.isDirectory(written) || !PrivateFiles.isOpen(written)) {
+            return;
+        }
+        PrivateFiles.inherit(written, root);
+        if (PrivateFiles.isOpen(written)) {
+            return; // this process or file system cannot change modes
+        }
+        for (String other : directories()) {
+            FileRequests.step();
+            if (other.equals("_tables") || Files.exists(file(other).resolve("store.json"))) {
+                PrivateFiles.inherit(file(other), root);
+            }
         }
     }
 
@@ -201,7 +225,8 @@ final class DirectoryStore implements ObjectStore {
         makeParent(directory);
         FileRequests.step();
         try {
-            Files.createDirectory(directory);
+            PrivateFiles.createDirectory(directory);
+            PrivateFiles.inherit(directory, root);
         } catch (FileAlreadyExistsException e) {
             if (!Files.isDirectory(directory)) {
                 throw new NotDirectoryException(directory.toString());
@@ -216,7 +241,8 @@ final class DirectoryStore implements ObjectStore {
     private void writeDurably(Path file, byte[] bytes) throws IOException {
         FileRequests.step();
         try (FileChannel out =
-                FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                PrivateFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            PrivateFiles.inherit(file, root);
             try {
                 int synced = 0;
                 for (int at = 0; at < bytes.length; ) {

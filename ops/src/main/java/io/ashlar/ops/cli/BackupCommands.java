@@ -665,7 +665,7 @@ final class BackupCommands {
                 backups -> {
                     byte[] export = backups.tables(normalized(cluster));
                     try {
-                        DurableFile.replace(file, out -> out.write(export));
+                        DurableFile.replacePrivately(file, out -> out.write(export));
                     } catch (IOException e) {
                         throw new StorageException(
                                 ErrorCode.IO, "cannot write " + file + ": " + Reason.of(e), e);

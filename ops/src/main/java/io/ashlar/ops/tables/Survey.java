@@ -21,6 +21,7 @@ import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -161,8 +162,9 @@ public final class Survey {
     /** Writes a description that also lists the server's compressed volumes. */
     public static void write(Path file, ServerWords words, CompressedVolumes compressed) {
         try {
-            DurableFile.replace(
-                    file, JSON.writeValueAsString(seal(words, compressed.ids())) + "\n");
+            String text = JSON.writeValueAsString(seal(words, compressed.ids())) + "\n";
+            DurableFile.replacePrivately(
+                    file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot write %s: %s".formatted(file, Reason.of(e)), e);

@@ -59,7 +59,7 @@ public final class TableText {
      */
     public static void write(Path file, Source source, Consumer<Consumer<TableRow>> rows) {
         try {
-            DurableFile.replace(file, out -> write(out, source, rows));
+            DurableFile.replacePrivately(file, out -> write(out, source, rows));
         } catch (IOException | UncheckedIOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot write %s: %s".formatted(file, Reason.of(e)), e);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.ashlar.common.error.ErrorCode;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -121,5 +123,39 @@ class DirectoryStoreTest {
     void aStoreWithLowThroughputIsSyncedBeforeItLooksHung() {
         assertEquals(List.of(1, 4, 4, 4, 4), syncSizes(Duration.ZERO, Duration.ofSeconds(5)));
         assertEquals(4 << 20, DirectoryStore.nextSyncBytes(13 << 20, Duration.ofSeconds(65)));
+    }
+
+    private static String permissions(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    }
+
+    @Test
+    void aWriteIsPrivateAndClosesTheOlderDirectoriesOfTheStore(@TempDir Path top)
+            throws IOException {
+        for (String name : List.of("db", "deleted", "photos")) {
+            Files.setPosixFilePermissions(
+                    Files.createDirectory(top.resolve(name)),
+                    PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        Files.createFile(top.resolve("deleted/store.json"));
+
+        new DirectoryStore(top).write("db/packs/one", new byte[1]);
+
+        assertEquals("rw-------", permissions(top.resolve("db/packs/one")));
+        assertEquals("rwx------", permissions(top.resolve("db")));
+        assertEquals("rwx------", permissions(top.resolve("deleted")));
+        assertEquals("rwxr-xr-x", permissions(top.resolve("photos")));
+    }
+
+    @Test
+    void whatRootWritesBelongsToTheOwnerOfTheStore(@TempDir Path top) throws IOException {
+        assumeTrue(Files.getAttribute(top, "unix:uid").equals(0), "needs root");
+        Files.setAttribute(top, "unix:uid", 4242);
+
+        new DirectoryStore(top).write("db/packs/one", new byte[1]);
+
+        for (String name : List.of("db", "db/packs", "db/packs/one")) {
+            assertEquals(4242, Files.getAttribute(top.resolve(name), "unix:uid"), name);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.ops.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NbdSecurity;
@@ -46,6 +47,7 @@ class TlsClientsTest extends CommandRunner {
             succeeds("volume import db " + image + " --format raw");
             succeeds("volume export db " + root.resolve("out.raw"));
             assertEquals(-1, Files.mismatch(image, root.resolve("out.raw")));
+            assertFalse(PrivateFiles.isOpen(root.resolve("out.raw")));
             fails("qemu-img", "volume export db --format unknown " + root.resolve("failed"));
             assertFalse(Files.exists(root.resolve("failed")));
             assertFalse(ashlar(0, "snapshot list db").contains("export-"), out);

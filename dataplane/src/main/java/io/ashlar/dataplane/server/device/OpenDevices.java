@@ -2,6 +2,7 @@ package io.ashlar.dataplane.server.device;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -280,7 +281,9 @@ public final class OpenDevices implements AutoCloseable {
 
     private static void formatIfEmpty(Path path, DeviceConfig device, ClusterId cluster) {
         try {
-            Files.createDirectories(path);
+            if (!Files.isDirectory(path)) {
+                PrivateFiles.ensureDirectory(path);
+            }
         } catch (IOException e) {
             throw UnusableDirectory.because(path, e);
         }

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -58,6 +59,7 @@ public final class DirectoryFiles implements DeviceFiles {
      */
     public static DirectoryFiles hold(Path directory) throws IOException {
         requireDirectory(directory);
+        PrivateFiles.ensureDirectory(directory);
         return locked(directory, false, Set.of(CREATE, WRITE), READ, WRITE);
     }
 
@@ -147,7 +149,7 @@ public final class DirectoryFiles implements DeviceFiles {
     }
 
     private DeviceFile file(Path path, OpenOption... options) throws IOException {
-        DeviceFile file = new ChannelFile(path, FileChannel.open(path, options), headroom);
+        DeviceFile file = new ChannelFile(path, PrivateFiles.open(path, options), headroom);
         opened.add(file);
         return file;
     }

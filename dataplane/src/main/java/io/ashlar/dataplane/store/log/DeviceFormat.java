@@ -4,6 +4,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.file.DeviceFile;
@@ -101,7 +102,7 @@ public final class DeviceFormat {
      */
     public static void replace(Path directory) {
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.ensureDirectory(directory);
             Files.write(directory.resolve(REPLACES), new byte[0]);
         } catch (IOException e) {
             throw new StorageException(

@@ -1,9 +1,6 @@
 package io.ashlar.ops.action.backup;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.nbd.AccessRules;
@@ -21,15 +18,12 @@ import io.ashlar.ops.source.ImageExport;
 import io.ashlar.ops.source.SourceImage;
 import io.ashlar.ops.tool.IfEnded;
 import io.netty.channel.EventLoopGroup;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -84,7 +78,7 @@ public final class BackupServer {
                                             .orElseGet(() -> UnixDomainSocketAddress.of(path)),
                                     TlsMode.OFF)));
             String uri =
-                    tcp.map(address -> tcpUri(address, server)).orElseGet(() -> restrict(path));
+                    tcp.map(address -> tcpUri(address, server)).orElseGet(() -> socketUri(path));
             ready.accept(
                     new BackupServerReport(
                             backup.volume() + "@" + backup.name(), uri, backup.size()));
@@ -107,14 +101,7 @@ public final class BackupServer {
         return "nbd://%s/%s".formatted(new HostPort(wanted.host(), port), backup.volume());
     }
 
-    /** Keeps other users from the decrypted data, and returns the export's address. */
-    private String restrict(Path socket) {
-        try {
-            Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
-        } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot restrict access to " + socket + ": " + Reason.of(e), e);
-        }
+    private String socketUri(Path socket) {
         String encoded =
                 URLEncoder.encode(socket.toString(), StandardCharsets.UTF_8)
                         .replace("%2F", "/")

@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.ops.tool.IfEnded;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -57,7 +58,7 @@ final class ImageReplacement {
     }
 
     private void create() throws IOException {
-        Files.createFile(file());
+        PrivateFiles.createFile(file());
         if (Files.exists(destination)) {
             for (String attribute : new String[] {"unix:uid", "unix:gid", "unix:mode"}) {
                 Object wanted = Files.getAttribute(destination, attribute);

@@ -13,6 +13,7 @@ import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -228,7 +229,7 @@ public final class MirrorExport {
         List<BadBlock> bad = new ArrayList<>();
         List<BlockCipher> ciphers = parts.stream().map(part -> part.cipher(keys)).toList();
         try (FileChannel out =
-                FileChannel.open(image, add ? CREATE : CREATE_NEW, SPARSE, READ, WRITE)) {
+                PrivateFiles.open(image, add ? CREATE : CREATE_NEW, SPARSE, READ, WRITE)) {
             BackgroundCommand.workBegins();
             for (int i = 0; i < parts.size(); i++) {
                 Part part = parts.get(i);
