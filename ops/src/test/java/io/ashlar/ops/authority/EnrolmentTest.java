@@ -410,7 +410,8 @@ class EnrolmentTest {
                         cluster.process(1), Optional.of(new HostPort("127.0.0.1", 4420))));
         cluster.create("db", 1);
         cluster.create("log", 1);
-        cluster.snapshot("db", "monday", 1);
+        cluster.takeSnapshot("db", "monday");
+        cluster.release(cluster.volume("db").volume().id());
         for (String name : List.of("db", "db@monday", "log")) {
             cluster.accept(new Command.PublishVolume(name, host, true, true));
         }
