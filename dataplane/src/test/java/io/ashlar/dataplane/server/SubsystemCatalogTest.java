@@ -263,7 +263,7 @@ class SubsystemCatalogTest {
                         new ClusterId(new UUID(1, 1)), subsystem.volume(), Optional.empty());
         assertEquals(ErrorCode.NOT_FOUND, failure(() -> attach(foreign, HOST)));
 
-        cluster.accepted(new Command.DeleteVolume("reused", true));
+        cluster.accepted(new Command.DeletePermanently(new Command.DeleteVolume("reused", true)));
         create("reused", 512);
         publish("reused", HOST, false);
 
