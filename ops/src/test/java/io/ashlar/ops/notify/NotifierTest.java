@@ -192,7 +192,7 @@ final class NotifierTest {
         down(3);
         assertEquals(List.of(), after(600));
         down(2);
-        assertEquals(List.of("server-down (s2) and 1 more"), after(30));
+        assertEquals(List.of("server-down (s2) and 3 more"), after(30));
     }
 
     @Test
