@@ -553,7 +553,10 @@ public sealed interface Event {
     record BackupRecorded(BackupRow backup, long job, long epoch) implements Event {
         @Override
         public int level() {
-            return Feature.BACKUP_SCHEDULES.peerLevel();
+            return (backup.otherStores().isEmpty()
+                            ? Feature.BACKUP_SCHEDULES
+                            : Feature.BACKUPS_BY_STORE)
+                    .peerLevel();
         }
     }
 

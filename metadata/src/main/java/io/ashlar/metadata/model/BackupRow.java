@@ -2,6 +2,9 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A row of the backups table: the last good backup of a volume, scheduled or manual.
@@ -11,6 +14,42 @@ import io.ashlar.common.id.VolumeId;
  * @param atMillis the time of that snapshot, in ms since 1970
  * @param store the location of the backup store
  * @param name the backup's name in that store
+ * @param otherStores the last good backups in other stores, the newest first. A backup that the
+ *     cluster does not know in this way was made before it was rolled back
  */
 public record BackupRow(
-        VolumeId volume, SnapshotId snapshot, long atMillis, String store, String name) {}
+        VolumeId volume,
+        SnapshotId snapshot,
+        long atMillis,
+        String store,
+        String name,
+        List<InStore> otherStores) {
+
+    /** The snapshot of the last good backup in one store. */
+    public record InStore(SnapshotId snapshot, long atMillis, String store) {}
+
+    private static final int MAX_OTHER_STORES = 15;
+
+    /** Copies the list. */
+    public BackupRow {
+        otherStores = List.copyOf(otherStores);
+    }
+
+    /** Returns the last good backup in each store, the newest first. */
+    public List<InStore> inEachStore() {
+        return Stream.concat(
+                        Stream.of(new InStore(snapshot, atMillis, store)), otherStores.stream())
+                .toList();
+    }
+
+    /** Returns a copy that also has the backups of an earlier row in other stores. */
+    public BackupRow after(Optional<BackupRow> earlier) {
+        List<InStore> others =
+                earlier.stream()
+                        .flatMap(row -> row.inEachStore().stream())
+                        .filter(row -> !row.store.equals(store))
+                        .limit(MAX_OTHER_STORES)
+                        .toList();
+        return new BackupRow(volume, snapshot, atMillis, store, name, others);
+    }
+}

@@ -114,6 +114,8 @@ public enum Feature {
     NOTIFICATIONS(15, 0),
     /** API tokens that their use renews. */
     TOKEN_RENEWAL(17, 0),
+    /** The last good backup of a volume in each store. */
+    BACKUPS_BY_STORE(17, 0),
     /** Removal of old request ids. */
     REQUEST_EXPIRY(15, 0),
     /** Volumes that read from a backup or an NBD export while they copy it. */

@@ -143,7 +143,12 @@ class JobLawsTest {
     private static Command record(JobRow job) {
         BackupRow backup =
                 new BackupRow(
-                        job.volumes().getFirst(), new SnapshotId(job.id()), 1, "/store", "name");
+                        job.volumes().getFirst(),
+                        new SnapshotId(job.id()),
+                        1,
+                        "/store",
+                        "name",
+                        List.of());
         return new Command.RecordBackup(backup, job.id(), job.state().epoch());
     }
 

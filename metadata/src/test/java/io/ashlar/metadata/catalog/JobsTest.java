@@ -25,6 +25,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.plan.SnapshotPlans;
+import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobState;
@@ -106,7 +107,8 @@ class JobsTest extends CatalogFixture {
     }
 
     private static BackupRow backupOf(SnapshotRow row) {
-        return new BackupRow(row.volume(), row.id(), row.atMillis(), TASK.store(), row.name());
+        return new BackupRow(
+                row.volume(), row.id(), row.atMillis(), TASK.store(), row.name(), List.of());
     }
 
     private List<SnapshotRow> takeSnapshots() {
@@ -421,7 +423,8 @@ class JobsTest extends CatalogFixture {
     void nothingOfJobsIsWrittenWhileAPeerRunsAnEarlierVersion() {
         String old = "m1@127.0.0.1:7100";
         GroupState group = Cluster.group(Cluster.able(tables), Map.of(old, 6));
-        BackupRow backup = new BackupRow(new VolumeId(1), new SnapshotId(2), now, "/b", "n");
+        BackupRow backup =
+                new BackupRow(new VolumeId(1), new SnapshotId(2), now, "/b", "n", List.of());
         for (Command command :
                 List.of(
                         hourly(TASK, "data"),
@@ -457,5 +460,24 @@ class JobsTest extends CatalogFixture {
         pass((int) RunnerRow.LONG_RUN.toSeconds() + 3);
         assertTrue(state(first).running());
         assertTrue(state(second).running());
+    }
+
+    @Test
+    void theLastBackupInEachStoreIsRecordedOnceAllPeersSupportThat() {
+        VolumeId volume = new VolumeId(1);
+        BackupRow local = new BackupRow(volume, new SnapshotId(1), now, "/local", "n", List.of());
+        BackupRow remote = new BackupRow(volume, new SnapshotId(2), now, "/remote", "n", List.of());
+        tables.backups().put(volume, remote.after(Optional.of(local)));
+        Command command = new Command.RecordBackup(remote, 0, 0);
+
+        for (int level : List.of(16, 17)) {
+            GroupState group =
+                    Cluster.group(Cluster.able(tables), Map.of("m1@127.0.0.1:7100", level));
+            Event event =
+                    ((Plan.Proposed) Planner.plan(tables, group, command)).event().unwrapped();
+            assertEquals(
+                    level == 17 ? local.inEachStore() : List.of(),
+                    ((Event.BackupRecorded) event).backup().otherStores());
+        }
     }
 }

@@ -250,7 +250,10 @@ final class PairCommands {
                 new Command.StartJob(job, epoch, PairCluster.RUNNER, now),
                 new Command.EndJob(job, epoch, false, "the store is gone"),
                 new Command.RecordBackup(
-                        new BackupRow(cluster.db, cluster.source.id(), now, "/store", "b"), 0, 0),
+                        new BackupRow(
+                                cluster.db, cluster.source.id(), now, "/store", "b", List.of()),
+                        0,
+                        0),
                 new Command.RegisterRunner(2, "second"),
                 new Command.RemoveRunner(PairCluster.RUNNER, true),
                 new Command.ReportCertificates(

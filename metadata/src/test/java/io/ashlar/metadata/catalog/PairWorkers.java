@@ -281,7 +281,8 @@ final class PairWorkers {
         if (!runs(Work.BACKUP, row.volume()) || halfRead.add(row.key())) {
             return false;
         }
-        BackupRow backup = new BackupRow(row.volume(), row.id(), row.atMillis(), "/store", content);
+        BackupRow backup =
+                new BackupRow(row.volume(), row.id(), row.atMillis(), "/store", content, List.of());
         backups.add(backup);
         cluster.submit(
                 new Command.RecordBackup(backup, job, epoch)); // refused if the volume is deleted

@@ -65,7 +65,9 @@ class TableGrowthTest {
                         false));
         cluster.accepted(
                 new Command.RecordBackup(
-                        new BackupRow(volume, snapshot, cluster.now, "/store", "b"), 0, 0));
+                        new BackupRow(volume, snapshot, cluster.now, "/store", "b", List.of()),
+                        0,
+                        0));
         cluster.accepted(ApiCluster.cloneOf(name, "clone" + day));
         cluster.accepted(new Command.RenameVolume(name, "renamed" + day, false));
         cluster.accepted(

@@ -87,7 +87,8 @@ class TokensTest {
                 job(name),
                 new Command.RequestJob(job, 1),
                 new Command.RemoveJob(job),
-                new Command.RecordBackup(new BackupRow(id, snapshot, 1, "/store", "b"), 0, 0),
+                new Command.RecordBackup(
+                        new BackupRow(id, snapshot, 1, "/store", "b", List.of()), 0, 0),
                 new Command.RecordRequest(name, "a handover was requested"),
                 new Command.StartOperation(
                         UUID.randomUUID(), 1, "restore", name, UUID.randomUUID()),

@@ -153,7 +153,8 @@ class UndeleteTest {
         JobRow job = c.tables.jobs().rows().getFirst();
         ScheduleRow schedule = c.tables.schedules().rows().getFirst();
         List<SnapshotRow> snapshots = listedSnapshots();
-        BackupRow backup = new BackupRow(db, snapshots.getFirst().id(), 5, "/store", "b");
+        BackupRow backup =
+                new BackupRow(db, snapshots.getFirst().id(), 5, "/store", "b", List.of());
         c.accepted(new Command.RecordBackup(backup, 0, 0));
         c.accepted(new Command.ProtectJob(job.id()));
         VolumeRow before = c.row(db);

@@ -360,7 +360,7 @@ public final class Samples {
                     Optional.of(new DrillVolume(VOLUME, List.of(4096L, 0L))));
     private static final RunnerRow RUNNER = new RunnerRow(7, "runner-1", 310);
     private static final BackupRow BACKUP =
-            new BackupRow(VOLUME, SNAPSHOT, AT, "/backups", "night");
+            new BackupRow(VOLUME, SNAPSHOT, AT, "/backups", "night", List.of());
 
     private static final NvmePort NVME = new NvmePort(new HostPort("10.0.0.1", 4420), 510);
     private static final Publications HOSTS = Publications.NONE.with("nqn.host", true, true);

@@ -39,6 +39,11 @@ interface BackupSource {
         return BackupOwner.OPERATOR;
     }
 
+    /** Empty if nothing is known, so that only snapshot ids can reveal a rollback. */
+    default Optional<KnownBackups> known() {
+        return Optional.empty();
+    }
+
     /** Empty for a manual backup. */
     default Optional<BackupDetails.Schedule> schedule() {
         return Optional.empty();

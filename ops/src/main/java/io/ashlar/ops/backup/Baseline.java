@@ -47,8 +47,19 @@ final class Baseline {
                                 root.identity().equals(source.identity()) && !roots.supersede(root))
                         .toList();
         List<Root> earlier = roots.of(source.identity());
-        this.timeline = timeline(Stream.concat(earlier.stream(), resumable.stream()).toList());
-        List<Root> bases = earlier.stream().filter(this::precedes).toList();
+        List<Root> all = Stream.concat(earlier.stream(), resumable.stream()).toList();
+        int last = all.stream().mapToInt(root -> root.extension().timeline()).max().orElse(0);
+        List<Root> latest = inTimeline(earlier, last);
+        // A new timeline begins after a rollback, because snapshot ids and write positions repeat.
+        boolean rolledBack = contradicts(inTimeline(all, last).stream().map(Root::backup).toList());
+        int known = rolledBack ? 0 : countKnown(latest);
+        this.timeline = rolledBack || known < latest.size() ? last + 1 : last;
+        if (timeline > last) {
+            store.warn(
+                    "the cluster does not know the last backups of '%s' in this store, as after a rollback: this backup does not build on them"
+                            .formatted(store.volume()));
+        }
+        List<Root> bases = latest.subList(0, known).stream().filter(this::precedes).toList();
         this.smallestSize =
                 bases.stream()
                         .mapToLong(root -> root.backup().size())
@@ -59,26 +70,26 @@ final class Baseline {
                 firstReadable(
                         store,
                         packs,
-                        resumable.stream()
+                        inTimeline(resumable, timeline).stream()
                                 .filter(root ->
                                         precedes(root) && (root.extension().full() || !full))
                                 .sorted(Comparator.comparingLong(Baseline::savedBytes).reversed())
                                 .toList());
     }
 
-    /**
-     * Returns the timeline number for the new backup. A new timeline begins if the cluster's state
-     * was rolled back to before one of its backups, because snapshot ids then repeat.
-     */
-    private int timeline(List<Root> earlier) {
-        int last = earlier.stream().mapToInt(root -> root.extension().timeline()).max().orElse(0);
-        return contradicts(
-                        earlier.stream()
-                                .filter(root -> root.extension().timeline() == last)
-                                .map(Root::backup)
-                                .toList())
-                ? last + 1
-                : last;
+    private static List<Root> inTimeline(List<Root> roots, int timeline) {
+        return roots.stream().filter(root -> root.extension().timeline() == timeline).toList();
+    }
+
+    /** Counts the backups of one timeline up to the last one that the cluster knows. */
+    private int countKnown(List<Root> roots) {
+        return source.known()
+                .map(known ->
+                        (int)
+                                roots.reversed().stream()
+                                        .dropWhile(root -> !known.include(root))
+                                        .count())
+                .orElse(roots.size());
     }
 
     /**
@@ -98,8 +109,7 @@ final class Baseline {
     }
 
     private boolean precedes(Root root) {
-        return root.extension().timeline() == timeline
-                && root.backup().isBaseOf(source.cluster(), source.snapshot());
+        return root.backup().isBaseOf(source.cluster(), source.snapshot());
     }
 
     private static Optional<Start> firstReadable(

@@ -42,6 +42,11 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
     }
 
     @Override
+    public Optional<KnownBackups> known() {
+        return source.details().known();
+    }
+
+    @Override
     public Optional<SavedVolume> settings() {
         return Optional.of(SavedVolume.of(source.volume().volume(), source.details()));
     }

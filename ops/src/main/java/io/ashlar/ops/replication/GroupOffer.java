@@ -111,6 +111,15 @@ public record GroupOffer(
         return ReplicationGroups.parse(GroupRole.class, role);
     }
 
+    /**
+     * Whether the cluster's history can include this point of it. After a rollback it has counted
+     * fewer points, or offers another one under the same number.
+     */
+    boolean follows(PointMarks earlier) {
+        return earlier.count() < count
+                || (earlier.count() == count && (point.isEmpty() || offers(earlier)));
+    }
+
     boolean offers(PointMarks marks) {
         return point.filter(offered -> offered.marks().equals(marks)).isPresent();
     }

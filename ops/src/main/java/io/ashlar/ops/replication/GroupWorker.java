@@ -189,7 +189,7 @@ final class GroupWorker implements AutoCloseable {
                                     offer.base().map(CommonPoint::swapped).stream())
                             .filter(common ->
                                     common.local().count() <= state.count()
-                                            && common.remote().count() <= offer.count()
+                                            && offer.follows(common.remote())
                                             && isOfThisCluster(common.local()))
                             .reduce((own, theirs) ->
                                     theirs.generation() > own.generation() ? theirs : own);
@@ -237,6 +237,9 @@ final class GroupWorker implements AutoCloseable {
                     offer.point().isPresent() ? offer : call(PeerCall.Action.REQUEST_POINT, 0);
             if (current.point().isEmpty() || !current.hasVolumesOf(row)) {
                 return Next.SOON;
+            }
+            if (base.filter(common -> !current.follows(common.remote())).isPresent()) {
+                return Next.NOW;
             }
             LossGuard.protect(metadata, row, current);
             GroupOffer.OfferedPoint point = current.point().get();

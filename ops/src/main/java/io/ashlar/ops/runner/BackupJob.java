@@ -170,7 +170,8 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
                 calls.repeat(group ->
                         BackupCreation.details(
                                 MetadataRequests.over(group),
-                                volume,
+                                source.volume(),
+                                job.task().store(),
                                 owner,
                                 Optional.of(
                                         new BackupDetails.Schedule(
@@ -186,7 +187,13 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
         }
         SnapshotRow snapshot = source.snapshot();
         BackupRow backup =
-                new BackupRow(volume, snapshot.id(), snapshot.atMillis(), job.task().store(), name);
+                new BackupRow(
+                        volume,
+                        snapshot.id(),
+                        snapshot.atMillis(),
+                        job.task().store(),
+                        name,
+                        List.of());
         calls.submit(new Command.RecordBackup(backup, job.id(), job.state().epoch()));
         saved++;
         LOG.info("stored backup {}@{} in {}", volumeName, name, job.task().store());

@@ -101,6 +101,7 @@ final class ModelVolume {
     static final class Snapshot implements BackupSource {
         BackupOwner owner = BackupOwner.OPERATOR;
         Map<String, String> labels = Map.of();
+        Optional<KnownBackups> known = Optional.empty();
         Optional<BackupDetails.Schedule> schedule = Optional.of(new BackupDetails.Schedule(9, 60));
         Optional<SavedVolume> settings = Optional.empty();
         private String volume = NAME;
@@ -134,6 +135,11 @@ final class ModelVolume {
         @Override
         public Optional<BackupDetails.Schedule> schedule() {
             return schedule;
+        }
+
+        @Override
+        public Optional<KnownBackups> known() {
+            return known;
         }
 
         @Override

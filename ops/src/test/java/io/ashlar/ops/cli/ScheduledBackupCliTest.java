@@ -48,7 +48,8 @@ class ScheduledBackupCliTest extends CommandRunner {
     private void runJob(long job, long epoch) {
         catalog.start(1);
         for (SnapshotRow row : failure.isEmpty() ? catalog.snapshots() : List.<SnapshotRow>of()) {
-            BackupRow backup = new BackupRow(row.volume(), row.id(), row.atMillis(), "/b", "first");
+            BackupRow backup =
+                    new BackupRow(row.volume(), row.id(), row.atMillis(), "/b", "first", List.of());
             catalog.submit(new Command.RecordBackup(backup, job, epoch + 1));
         }
         catalog.submit(new Command.EndJob(job, epoch + 1, failure.isEmpty(), failure));

@@ -114,7 +114,7 @@ class TokenAndNameCliTest extends CommandRunner {
         catalog.submit(new Command.AcquireLease(DB, catalog.process(1), false));
         catalog.submit(
                 new Command.RecordBackup(
-                        new BackupRow(DB, new SnapshotId(1), now, "/store", "b"), 0, 0));
+                        new BackupRow(DB, new SnapshotId(1), now, "/store", "b", List.of()), 0, 0));
         assertEquals(
                 List.of("former-names", "backups"),
                 json("-o json volume rename db new").path("problems").findValuesAsText("kind"));

@@ -166,7 +166,8 @@ class ClusterWatchTest {
         cluster.snapshot("volume-1", "monday", 1);
         SnapshotRow snapshot =
                 MetadataRequests.over(cluster).volume("volume-1").snapshots().getFirst();
-        BackupRow backup = new BackupRow(snapshot.volume(), snapshot.id(), 1, "/backups", "monday");
+        BackupRow backup =
+                new BackupRow(snapshot.volume(), snapshot.id(), 1, "/backups", "monday", List.of());
         cluster.submit(new Command.RecordBackup(backup, 0, 0));
 
         String ids = String.join(",", list("", "").findValuesAsText("id"));

@@ -173,6 +173,22 @@ class ReplicaProtectionTest extends OnTwoSites {
     }
 
     @Test
+    void aPrimaryThatIsDemotedAfterItsRollbackDoesNotContinueFromTheLostPoint() {
+        ReplicationRow image = primary.group();
+        write(0);
+        cycle();
+        List<SnapshotRow> point = replica.snapshots();
+        ((Tables) primary.catalog.tables()).table(Schema.REPLICATIONS).put(image.name(), image);
+
+        primary.changeRole(RoleChange.DEMOTE);
+        primary.takeSnapshots();
+        cycle();
+
+        assertEquals(primary.content(), replica.content());
+        assertEquals(2, holds().size(), () -> "the lost point is not held: " + point);
+    }
+
+    @Test
     void aPointWithABlockThatThePrimaryHasLostStays() {
         assertKeepsThePointBefore(() -> {
             log(primary).corrupt(3);

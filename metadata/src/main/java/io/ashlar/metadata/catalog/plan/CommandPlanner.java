@@ -98,7 +98,7 @@ public final class CommandPlanner {
             case Command.RequestJob c -> JobPlans.request(tables, c);
             case Command.StartJob c -> JobPlans.start(tables, leader, c);
             case Command.EndJob c -> JobPlans.end(tables, c);
-            case Command.RecordBackup c -> JobPlans.record(tables, c);
+            case Command.RecordBackup c -> JobPlans.record(tables, leader, c);
             case Command.RegisterRunner c -> JobPlans.register(tables, c);
             case Command.RemoveRunner c -> JobPlans.remove(tables, c);
             case Command.CloneSnapshot c ->

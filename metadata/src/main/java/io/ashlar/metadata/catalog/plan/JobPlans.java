@@ -231,8 +231,11 @@ final class JobPlans {
         return new Proposed(new Event.JobEnded(c.job(), c.epoch(), c.complete(), failure));
     }
 
-    static Decision record(TablesView tables, Command.RecordBackup c) {
-        BackupRow backup = c.backup();
+    static Decision record(TablesView tables, LeaderView leader, Command.RecordBackup c) {
+        int level = Feature.BACKUPS_BY_STORE.peerLevel();
+        boolean byStore = tables.tally().level() >= level || leader.peersBelow(level).isEmpty();
+        BackupRow backup =
+                c.backup().after(tables.backups().get(c.backup().volume()).filter(_ -> byStore));
         if (c.job() != 0) {
             checkRunning(tables, c.job(), c.epoch());
         }

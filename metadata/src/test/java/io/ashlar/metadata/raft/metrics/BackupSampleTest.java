@@ -40,7 +40,12 @@ class BackupSampleTest {
         catalog.submit(
                 new Command.RecordBackup(
                         new BackupRow(
-                                new VolumeId(1), new SnapshotId(2), 3 * HOUR, "/other", "manual"),
+                                new VolumeId(1),
+                                new SnapshotId(2),
+                                3 * HOUR,
+                                "/other",
+                                "manual",
+                                List.of()),
                         0,
                         0));
         assertEquals(

@@ -7,6 +7,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -22,6 +23,7 @@ import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.BackupDetails;
 import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.KnownBackups;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.tool.IfEnded;
@@ -202,7 +204,7 @@ public final class BackupCreation {
                             cleanUp.run();
                         })) {
             BackupDetails details =
-                    details(cluster, source.snapshot().volume(), owner, Optional.empty());
+                    details(cluster, source.volume(), location(), owner, Optional.empty());
             backup =
                     operation.save(
                             cluster.clusterId(),
@@ -219,15 +221,34 @@ public final class BackupCreation {
     /** Reads what a backup of a volume records besides the volume's row. */
     public static BackupDetails details(
             MetadataRequests metadata,
-            VolumeId volume,
+            VolumeView view,
+            String store,
             BackupOwner owner,
             Optional<BackupDetails.Schedule> schedule) {
+        VolumeId volume = view.volume().id();
+        List<BackupRow.InStore> recorded =
+                metadata
+                        .ask(new Query.ListJobs(List.of(volume)), Answer.Jobs.class)
+                        .backups()
+                        .stream()
+                        .flatMap(row -> row.inEachStore().stream())
+                        .toList();
         return new BackupDetails(
                 owner,
                 schedule,
+                Optional.of(new KnownBackups(store, recorded, view.snapshots())),
                 metadata.schedulesOf(volume),
                 new DiskIdentities(metadata).adopted(volume),
                 metadata.storedSettings(volume));
+    }
+
+    /** Returns the store as the tables record it. */
+    private String location() {
+        try {
+            return StoreLocation.of(store);
+        } catch (StorageException _) {
+            return "a location that may contain a secret";
+        }
     }
 
     private UUID holdId(SnapshotRow snapshot) {
@@ -236,8 +257,8 @@ public final class BackupCreation {
     }
 
     /**
-     * Records the backup in the mapping tables. The backup is valid even if this fails, as it does
-     * with metadata groups of older versions.
+     * Records the backup in the mapping tables. The backup is valid even if this fails, but the
+     * next one does not build on it.
      */
     private void recordSuccess(SnapshotRow snapshot, String name) {
         try {
@@ -246,8 +267,9 @@ public final class BackupCreation {
                             snapshot.volume(),
                             snapshot.id(),
                             snapshot.atMillis(),
-                            StoreLocation.of(store),
-                            name);
+                            location(),
+                            name,
+                            List.of());
             cluster.submit(new Command.RecordBackup(row, 0, 0), Answer.Done.class);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.WRONG_VERSION) {

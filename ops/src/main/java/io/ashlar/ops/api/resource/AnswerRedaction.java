@@ -279,7 +279,12 @@ final class AnswerRedaction {
 
     private BackupRow backup(BackupRow row) {
         return new BackupRow(
-                row.volume(), row.snapshot(), row.atMillis(), store(row.store()), row.name());
+                row.volume(),
+                row.snapshot(),
+                row.atMillis(),
+                store(row.store()),
+                row.name(),
+                List.of());
     }
 
     private AppliedSchedule applied(AppliedSchedule row) {
