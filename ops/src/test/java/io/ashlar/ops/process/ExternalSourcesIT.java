@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -255,6 +256,45 @@ class ExternalSourcesIT {
         }
         assertContent("tls", image(), 0, SIZE);
         cluster.ashlar("volume", "delete", "tls", "--yes", "--purge", "--force");
+    }
+
+    @Test
+    void skippedBlocksAreReportedUntilTheVolumeIsRestoredAgain() throws IOException {
+        Path store = Files.createDirectory(scratch.resolve("damaged"));
+        String option = "--store=" + store;
+        byte[] data = new byte[2 * MIB];
+        new Random(2).nextBytes(data);
+        Path image = Files.write(scratch.resolve("intact.img"), data);
+        cluster.createVolume("saved", "2MiB");
+        cluster.ashlar("volume", "import", "saved", image.toString());
+        cluster.ashlar("backup", "create", "saved", option);
+        try (Stream<Path> packs = Files.list(store.resolve("saved/packs"))) {
+            Path pack =
+                    packs.filter(file -> file.getFileName().toString().contains("-data-"))
+                            .findAny()
+                            .orElseThrow();
+            byte[] bytes = Files.readAllBytes(pack);
+            bytes[1000] ^= 1;
+            Files.write(pack, bytes);
+        }
+        slowCopies(false);
+
+        cluster.ashlarFails(
+                "backup", "restore", "saved", "--to=plain", "--skip-unreadable", option);
+        cluster.ashlar(
+                "backup",
+                "restore",
+                "saved",
+                "--to=early",
+                "--skip-unreadable",
+                "--instant",
+                option);
+
+        for (String volume : List.of("plain", "early")) {
+            assertMentions("0+262144", cluster.ashlarFails("source", "wait", volume));
+            cluster.ashlar("volume", "import", volume, image.toString(), "--force");
+            cluster.ashlar("source", "wait", volume);
+        }
     }
 
     @Test
