@@ -14,9 +14,17 @@ import java.util.List;
  *     space
  * @param fileSystemFull its devices that cannot grow to their capacity, because their file system
  *     is full
+ * @param reserved at most {@link #MAX_RESERVED} of the reservations that its devices keep, the
+ *     latest first
  */
 public record SpaceDemand(
-        List<Flatten> flattens, List<RefusedCopy> refused, List<DeviceId> fileSystemFull) {
+        List<Flatten> flattens,
+        List<RefusedCopy> refused,
+        List<DeviceId> fileSystemFull,
+        List<MirrorReservation> reserved) {
+
+    /** The maximum number of reservations in a report. */
+    public static final int MAX_RESERVED = 64;
 
     /** The maximum number of flattens in a report. The others wait for their turn. */
     public static final int MAX_FLATTENS = 32;
@@ -53,10 +61,11 @@ public record SpaceDemand(
         flattens = List.copyOf(flattens);
         refused = List.copyOf(refused);
         fileSystemFull = List.copyOf(fileSystemFull);
+        reserved = List.copyOf(reserved);
     }
 
     /** Creates the demand of a server whose file systems have room. */
     public SpaceDemand(List<Flatten> flattens, List<RefusedCopy> refused) {
-        this(flattens, refused, List.of());
+        this(flattens, refused, List.of(), List.of());
     }
 }

@@ -160,7 +160,8 @@ class SpaceOrderTest {
                         new SpaceDemand(
                                 List.of(),
                                 List.of(),
-                                IntStream.rangeClosed(1, 3).mapToObj(Cluster::device).toList()));
+                                IntStream.rangeClosed(1, 3).mapToObj(Cluster::device).toList(),
+                                List.of()));
 
         assertNothingGoes();
         Answer.SpaceUsage usage =

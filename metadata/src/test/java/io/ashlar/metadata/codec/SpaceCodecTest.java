@@ -96,7 +96,8 @@ class SpaceCodecTest {
     @Test
     void aFullFileSystemKeepsItsBytes() throws IOException {
         SpaceDemand demand =
-                new SpaceDemand(List.of(), List.of(), List.of(new DeviceId(new UUID(1, 2))));
+                new SpaceDemand(
+                        List.of(), List.of(), List.of(new DeviceId(new UUID(1, 2))), List.of());
         ServerReport report = ServerReport.NONE.withLoad(ServerLoad.NONE.withDemand(demand));
         String golden = "2217b20e14" + "1a12090100000000000000110200000000000000";
 

@@ -124,7 +124,8 @@ final class FakeServer {
                         disks.stream()
                                 .filter(disk -> disk.fileSystemFull)
                                 .map(disk -> disk.id)
-                                .toList());
+                                .toList(),
+                        List.of());
         ServerLoad load =
                 copies.withDemand(demand)
                         .withMirrors(

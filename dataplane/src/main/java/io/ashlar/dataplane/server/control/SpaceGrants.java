@@ -8,11 +8,14 @@ import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.SpaceDemand;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tells the metadata leader which background work on this server needs space, and applies what the
@@ -30,6 +33,12 @@ public final class SpaceGrants {
 
     /** Whether the devices have reservations or exemptions, or may have to get some. */
     private volatile boolean reserving = true;
+
+    /** The reservations that the devices got last, for which a rewrite may be waiting. */
+    private volatile List<MirrorReservation> latest = List.of();
+
+    /** The size of each reservation that the devices keep. */
+    private Map<MirrorId, Long> kept = Map.of();
 
     /**
      * Creates the task.
@@ -60,7 +69,8 @@ public final class SpaceGrants {
                 devices.stream()
                         .filter(device -> device.isLimitedByOtherFiles(devices))
                         .map(LogStore::device)
-                        .toList());
+                        .toList(),
+                latest);
     }
 
     /** Whether {@link #poll} may learn anything. Thread-safe. */
@@ -84,6 +94,7 @@ public final class SpaceGrants {
                                 .filter(each -> each.device().equals(device.device()))
                                 .toList());
             }
+            confirm(space.reservations());
             exempt(space.limitsCatchUp() ? Set.copyOf(space.awaited()) : refused());
             reserving = !space.reservations().isEmpty() || !space.awaited().isEmpty();
             flattens.grant(space.flattens());
@@ -92,6 +103,25 @@ public final class SpaceGrants {
             exempt(refused());
             flattens.unmanaged();
         }
+    }
+
+    private void confirm(List<MirrorReservation> reservations) {
+        Map<MirrorId, Long> before = kept;
+        kept =
+                reservations.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        MirrorReservation::mirror, MirrorReservation::totalBytes));
+        latest =
+                Stream.concat(
+                                reservations.stream().filter(each -> !isIn(before, each)),
+                                latest.stream().filter(each -> isIn(kept, each)))
+                        .limit(SpaceDemand.MAX_RESERVED)
+                        .toList();
+    }
+
+    private static boolean isIn(Map<MirrorId, Long> sizes, MirrorReservation reservation) {
+        return sizes.getOrDefault(reservation.mirror(), -1L) == reservation.totalBytes();
     }
 
     private void exempt(Set<MirrorId> mirrors) {

@@ -2,6 +2,8 @@ package io.ashlar.ops.action.rewrite;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -12,13 +14,21 @@ import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.Heartbeats;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.FreeSpace;
 import io.ashlar.ops.cluster.MetadataRequests;
+import io.ashlar.ops.cluster.Polling;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * One attempt at a rewrite, as the mapping tables record it. It sends heartbeats until it is
@@ -27,6 +37,9 @@ import java.util.Optional;
 final class RewriteAttempt implements AutoCloseable {
 
     private static final int MAX_FAILURE = 500;
+
+    /** Servers of release 0.3.0 confirm no reservation. They learn of it within 2 s. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
 
     private final ClusterAccess cluster;
     private final VolumeRow volume;
@@ -41,6 +54,7 @@ final class RewriteAttempt implements AutoCloseable {
     private RewriteProgress accepted;
 
     private long version;
+    private volatile boolean confirmed;
     private volatile Optional<RewriteProgress.Checkpoint> checkpoint;
     private volatile ExtentBytes written;
 
@@ -145,6 +159,43 @@ final class RewriteAttempt implements AutoCloseable {
                     required);
             written = freed;
         }
+    }
+
+    /** Waits until each live server with a mirror of the volume reports that it keeps the space. */
+    void awaitReservation() {
+        Polling polling = new Polling();
+        while (!confirmed
+                && !Answers.retryWhileUnavailable(this::isReservationKept)
+                && !polling.exceeds(CONFIRMATION_TIMEOUT)) {
+            cluster.checkNotCancelled();
+            polling.pause();
+        }
+        confirmed = true;
+    }
+
+    private boolean isReservationKept() {
+        VolumeView view =
+                cluster.ask(new Query.ReadVolume(volume.id()), Answer.Volume.class).view();
+        List<Long> sizes = reserved().toList();
+        Map<MirrorId, Long> wanted = new HashMap<>();
+        view.extents().stream()
+                .filter(extent -> sizes.get(extent.index()) > 0)
+                .forEach(extent ->
+                        extent.mirrors()
+                                .forEach(mirror -> wanted.put(mirror, sizes.get(extent.index()))));
+        Set<DeviceId> devices =
+                view.locations().entrySet().stream()
+                        .filter(at -> wanted.containsKey(at.getKey()))
+                        .map(at -> at.getValue().device())
+                        .collect(Collectors.toSet());
+        // A server learns of all reservations of a volume at once.
+        return new FreeSpace(cluster, devices::contains)
+                .reports().stream()
+                        .allMatch(report ->
+                                report.load().demand().reserved().stream()
+                                        .anyMatch(kept ->
+                                                wanted.getOrDefault(kept.mirror(), -1L)
+                                                        == kept.totalBytes()));
     }
 
     /** Records a phase, and keeps the reservation of an earlier attempt. */

@@ -101,7 +101,10 @@ final class RewriteSpace {
         // A device that learns of a reservation late counts the writes until then twice.
         boolean tight = space.bytes().anyMatch(free -> free < 3 * plainBytes);
         if (FreeSpace.attempt(beginning(needed, freed)).isPresent()) {
-            target.countPlain();
+            // An undo needs all that the new data has left after compression.
+            if (undo != Undo.SNAPSHOT) {
+                target.countPlain();
+            }
         } else {
             if (!StoredBytes.compresses(volume)
                     || space.reports().stream()
@@ -118,7 +121,7 @@ final class RewriteSpace {
             var _ = space.retryWhileGrowing(beginning(needed, freed));
         }
         if (tight) {
-            target.awaitReservation();
+            attempt.awaitReservation();
         }
     }
 

@@ -26,9 +26,6 @@ import java.util.function.Supplier;
  */
 public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
 
-    /** The time in which servers learn of a changed reservation. */
-    private static final Duration RESERVATION_DELAY = Duration.ofSeconds(2);
-
     /** The time in which a device reclaims the space of discarded data. */
     private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(20);
 
@@ -41,13 +38,11 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
     private final BulkExport export;
     private final BulkClient client;
 
-    /** Whether the reservation is known to count data before compression. */
+    /** Whether the writes are counted before compression. */
     private boolean reservedPlain;
 
     /** Counts the writes in the unit of the reservation, from the first one on. */
     private Optional<StoredBytes> written = Optional.empty();
-
-    private boolean reservationKnown;
 
     /** The extents that earlier attempts have completed. */
     private int resumedExtents;
@@ -135,17 +130,9 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
         return attempt.written().total() > 0;
     }
 
-    /** Records that the reservation counts data before compression. */
+    /** Counts the writes before compression, which saves CPU time. */
     synchronized void countPlain() {
         reservedPlain = true;
-    }
-
-    /** Gives the servers time to learn of the reservation, unless they have had it. */
-    synchronized void awaitReservation() {
-        if (!reservationKnown) {
-            LockSupport.parkNanos(RESERVATION_DELAY.toNanos());
-            reservationKnown = true;
-        }
     }
 
     private synchronized StoredBytes written() {
@@ -190,7 +177,7 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
     private void discardWith(Runnable zeroing) {
         boolean counted = needsReplacedSpace();
         if (counted) {
-            awaitReservation();
+            attempt.awaitReservation();
         }
         zeroing.run();
         // An earlier report would keep the space from other volumes twice: as used and as reserved.

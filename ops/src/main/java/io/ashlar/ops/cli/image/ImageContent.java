@@ -31,6 +31,7 @@ final class ImageContent implements RewriteContent {
     private final long capacity;
     private final Copy copy;
     private Optional<ExtentBytes> data = Optional.empty();
+    private boolean measured;
 
     /** Runs {@code qemu-img convert} with these operands. */
     interface Copy {
@@ -98,6 +99,7 @@ final class ImageContent implements RewriteContent {
         StoredBytes stored = StoredBytes.atMost(volume);
         new ImageReader(qemuImg, image).copyTo(stored);
         data = Optional.of(stored.bytes());
+        measured = true;
         return Optional.of(
                 stored.bytes()
                         .combine(
@@ -112,6 +114,9 @@ final class ImageContent implements RewriteContent {
         ExtentBytes total =
                 data.orElseGet(
                         () -> allocated(target.volume()).combine(target.reserved(), Math::min));
+        // Plain sizes would release space that an undo needs. The devices count the writes anyway.
+        boolean reports =
+                measured || previous.isEmpty() || !StoredBytes.compresses(target.volume());
         List<String> operands = new ArrayList<>(List.of("-n", "--target-is-zero", "-O", "raw"));
         operands.addAll(image.upTo(capacity));
         BulkExport export = target.export();
@@ -121,7 +126,10 @@ final class ImageContent implements RewriteContent {
                 export.name(),
                 uri -> {
                     operands.add(uri);
-                    copy.run(bytes, operands, done -> target.setWritten(total.first(done)));
+                    copy.run(
+                            bytes,
+                            operands,
+                            done -> target.setWritten(total.first(reports ? done : 0)));
                     return bytes;
                 });
     }

@@ -5,33 +5,46 @@ import static io.ashlar.ops.backup.SparseExport.SIZE;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.store.log.StoredSize;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.DelegatingVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.SpaceDemand;
+import io.ashlar.metadata.model.VolumeCompression;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.VolumeExports;
+import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.backup.SnapshotCopy;
+import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.SnapshotSource.Changed;
 import io.ashlar.ops.backup.SparseExport;
 import io.ashlar.ops.testing.MemoryCluster;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,7 +69,7 @@ class RewriteTargetTest {
     @AutoClose private final SparseExport snapshot = new SparseExport();
     @AutoClose private final SparseExport server = new SparseExport(Volume::new);
     private final VolumeView view = createVolume();
-    @AutoClose private final RewriteAttempt attempt = start();
+    @AutoClose private final RewriteAttempt attempt = start(1);
 
     @AutoClose
     private final RewriteTarget target = new RewriteTarget(new VolumeExports(cluster), attempt);
@@ -127,8 +140,8 @@ class RewriteTargetTest {
         return cluster.create("db", SIZE, 1);
     }
 
-    private RewriteAttempt start() {
-        UUID id = new UUID(5, 1);
+    private RewriteAttempt start(int number) {
+        UUID id = new UUID(5, number);
         var source =
                 new RewriteSource(RewriteSource.Kind.RESTORE, "db@s", "1", 0, "/store", "", false);
         RewriteRow row =
@@ -140,7 +153,7 @@ class RewriteTargetTest {
                         RewriteProgress.Undo.NONE,
                         id,
                         "a test");
-        return RewriteAttempt.start(cluster, view.volume(), row, false);
+        return RewriteAttempt.start(cluster, cluster.volume("db").volume(), row, false);
     }
 
     private static Changed block(long offset, boolean data) {
@@ -150,6 +163,85 @@ class RewriteTargetTest {
     private void resumeRevert(SnapshotCopy.Ranges changes) {
         SnapshotCopy.copy(
                 snapshot.source(), target.discard(changes, snapshot.source()), target, _ -> {});
+    }
+
+    /** A mebibyte that compresses well. */
+    private static final class Text implements RewriteContent {
+        @Override
+        public RewriteSource source() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void check() {}
+
+        @Override
+        public ExtentBytes space(VolumeRow volume, Optional<SnapshotSource> previous) {
+            ExtentBytes bytes = new ExtentBytes(volume);
+            bytes.add(0, MIB);
+            return bytes;
+        }
+
+        @Override
+        public Optional<ExtentBytes> exactSpace(
+                VolumeRow volume, Optional<SnapshotSource> previous) {
+            return Optional.empty();
+        }
+
+        @Override
+        public long write(RewriteTarget target, Optional<SnapshotSource> previous, Start start) {
+            target.write(0, "text".repeat(MIB / 4).getBytes(StandardCharsets.US_ASCII), 0, MIB);
+            return MIB;
+        }
+    }
+
+    @Test
+    void whatCompressionSavesStaysReservedForTheUndo() {
+        attempt.end(RewriteRow.End.UNDONE);
+        cluster.label("db", Map.of(VolumeCompression.LABEL, "zstd"));
+        try (RewriteAttempt next = start(2);
+                RewriteTarget compressed = new RewriteTarget(new VolumeExports(cluster), next)) {
+            cluster.on(Command.UpdateRewrite.class)
+                    .answer(_ -> new Answer.Done()); // without a snapshot
+            new RewriteSpace(cluster, next, compressed, RewriteProgress.Undo.SNAPSHOT, SIZE)
+                    .reserve(new Text(), Optional.empty());
+
+            new Text().write(compressed, Optional.empty(), RewriteContent.Start.UNCHANGED);
+
+            byte[] block = "text".repeat(Blocks.SIZE / 4).getBytes(StandardCharsets.US_ASCII);
+            long saved = MIB - (long) StoredSize.of(block) * (MIB / Blocks.SIZE);
+            assertTrue(saved > 0);
+            assertEquals(saved, next.reserved().minus(next.written()).total());
+        }
+    }
+
+    @Test
+    void theWaitForAReservationEndsWhenTheServerReportsIt() {
+        attempt.begin(
+                RewriteProgress.Undo.NONE,
+                new Text().space(view.volume(), Optional.empty()),
+                new ExtentBytes(view.volume()));
+        MirrorId mirror = view.extents().getFirst().mirrors().getFirst();
+        AtomicInteger polls = new AtomicInteger();
+        cluster.on(Query.ListServers.class)
+                .before(_ -> {
+                    // The first reports have the size of an earlier reservation.
+                    long size = polls.incrementAndGet() < 3 ? 1 : MIB;
+                    var kept = new MirrorReservation(MemoryCluster.deviceId(1), mirror, size, size);
+                    ServerLoad load =
+                            ServerLoad.NONE.withDemand(
+                                    new SpaceDemand(
+                                            List.of(), List.of(), List.of(), List.of(kept)));
+                    cluster.ask(
+                            new Query.Heartbeat(
+                                    new ServerId("server"),
+                                    1,
+                                    MemoryCluster.spaceReport("", 1, 0, SIZE).withLoad(load)));
+                });
+
+        attempt.awaitReservation();
+
+        assertEquals(3, polls.get());
     }
 
     @Test
