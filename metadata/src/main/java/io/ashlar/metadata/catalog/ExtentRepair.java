@@ -5,6 +5,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
@@ -26,7 +27,8 @@ import java.util.stream.Collectors;
  * It first adds a mirror, and removes the old one only when enough others are in sync. It never
  * removes a member of an in-sync set. A mirror is added only where there is space for it, and
  * removed again if the space runs out before it is complete. A returning mirror that runs out of
- * space is replaced if another device has room.
+ * space is replaced if another device has room. A surplus mirror that is down or out of sync is
+ * kept, because nothing has checked that the others can read what it holds.
  *
  * <p>The mirrors that are not retiring are always on distinct servers. The coordinator relies on
  * that when it counts them.
@@ -89,6 +91,17 @@ final class ExtentRepair {
                                 .filter(m -> !abandoned.contains(m))
                                 .toList());
         retireSurplus(row, wanted, staying);
+        if (online(row).stream().filter(staying::contains).count() >= wanted) {
+            for (MirrorId mirror : row.mirrors()) {
+                if (!movedOut.equals(Optional.of(mirror))
+                        && !abandoned.contains(mirror)
+                        && mayBeBestCopy(row, mirror)
+                        && staying.stream()
+                                .noneMatch(m -> at(m).server().equals(at(mirror).server()))) {
+                    staying.add(mirror);
+                }
+            }
+        }
         List<MirrorId> retiring = new ArrayList<>(row.mirrors());
         retiring.removeAll(staying);
         List<MirrorId> kept = kept(row, wanted, staying, cancelled);
@@ -127,6 +140,31 @@ final class ExtentRepair {
                 : Optional.of(
                         new Command.PlanMirrors(
                                 row.id(), row.planVersion(), kept, retiring, addOn));
+    }
+
+    /**
+     * Whether a surplus mirror may have the only readable copy of a block. A mirror is known not to
+     * once it has been replaced by a full copy, or has retired as a member, which the coordinator
+     * checks (hazard H39 in protocol.md). A drain or an override is the operator's consent to
+     * delete it.
+     */
+    private boolean mayBeBestCopy(ExtentRow row, MirrorId mirror) {
+        LocationRow at = at(mirror);
+        if (online(row).contains(mirror)
+                || space.isUnfinished(row, mirror)
+                || space.cannotCatchUp(mirror)
+                || row.overrides().stream()
+                        .anyMatch(made ->
+                                made.kept().equals(row.inSync())
+                                        && made.abandoned().contains(mirror))
+                || tables.servers().require(at.server()).draining()
+                || tables.devices().require(at.device()).draining()) {
+            return false;
+        }
+        return !row.retiring().contains(mirror)
+                || (!Availability.isOnline(tables, mirror) && !mustLeave(row, mirror))
+                || row.mirrors().stream()
+                        .anyMatch(m -> space.isUnfinished(row, m) && !row.retiring().contains(m));
     }
 
     /**
@@ -184,19 +222,20 @@ final class ExtentRepair {
     }
 
     /**
-     * Removes surplus mirrors from {@code staying}: those out of sync first, and the newest first.
+     * Removes surplus mirrors from {@code staying}: first those that are out of sync, then those
+     * that are down or rolled back, then those on slow devices, and among equals the newest.
      */
-    private static void retireSurplus(ExtentRow row, int wanted, List<MirrorId> staying) {
-        long inSync = row.inSync().stream().filter(staying::contains).count();
-        for (boolean member : new boolean[] {false, true}) {
-            for (MirrorId mirror : List.copyOf(staying).reversed()) {
-                if (inSync >= wanted
-                        && staying.size() > wanted
-                        && row.inSync().contains(mirror) == member) {
-                    staying.remove(mirror);
-                }
-            }
+    private void retireSurplus(ExtentRow row, int wanted, List<MirrorId> staying) {
+        if (staying.size() <= wanted
+                || row.inSync().stream().filter(staying::contains).count() < wanted) {
+            return;
         }
+        List<MirrorId> online = online(row);
+        staying.sort(
+                Comparator.comparing((MirrorId m) -> !row.inSync().contains(m))
+                        .thenComparing(m -> !online.contains(m))
+                        .thenComparing(m -> Views.device(tables, m).slow()));
+        staying.subList(wanted, staying.size()).clear();
     }
 
     /** Returns the mirrors without the retiring ones that may be dropped now. */

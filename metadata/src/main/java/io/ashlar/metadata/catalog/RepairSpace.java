@@ -43,7 +43,27 @@ final class RepairSpace {
     private final Map<ExtentId, Started> started = new HashMap<>();
     private final Map<DeviceId, Long> refusedAt = new HashMap<>();
 
+    /** For each extent that is getting new mirrors, the lowest id that they can have. */
+    private final Map<ExtentId, Long> newFrom = new HashMap<>();
+
+    /** Forgets the extents whose new mirrors are all in sync, or removed. */
+    void forgetFinished(TablesView tables) {
+        newFrom.keySet()
+                .removeIf(id ->
+                        tables.extents()
+                                .get(id)
+                                .filter(row ->
+                                        row.mirrors().stream().anyMatch(m -> isUnfinished(row, m)))
+                                .isEmpty());
+    }
+
+    private boolean isUnfinished(ExtentRow row, MirrorId mirror) {
+        return mirror.value() >= newFrom.getOrDefault(row.id(), Long.MAX_VALUE)
+                && !row.inSync().contains(mirror);
+    }
+
     void restart() {
+        newFrom.clear();
         started.clear();
         refusedAt.clear();
     }
@@ -118,6 +138,11 @@ final class RepairSpace {
             return cannotCatchUp.contains(mirror);
         }
 
+        /** Whether this leader has added a mirror, and it is not in sync yet. */
+        boolean isUnfinished(ExtentRow row, MirrorId mirror) {
+            return RepairSpace.this.isUnfinished(row, mirror);
+        }
+
         /** Whether a new mirror cannot be completed, because its device has refused more data. */
         boolean isOutOfSpace(MirrorId mirror) {
             return outOfSpace.contains(mirror);
@@ -133,6 +158,7 @@ final class RepairSpace {
             if (targets().choose(volume, row, staying, lastCopy, holding)
                     instanceof Choice.Found found) {
                 started.put(row.id(), new Started(found, now));
+                newFrom.putIfAbsent(row.id(), tables.cluster().next().nextMirror());
                 return Optional.of(found.device());
             }
             return Optional.empty();

@@ -96,6 +96,7 @@ public final class Repairs {
     public List<Command> due(TablesView tables, Observed observed, long now) {
         long grace = tables.cluster().settings().repairAfter().toNanos();
         outages.watch(tables, observed.cutOff(), now);
+        space.forgetFinished(tables);
         Set<DeviceId> suspect =
                 leaving(tables, now, tables.cluster().settings().urgentRepairAfter().toNanos());
         List<Map.Entry<ExtentId, VolumeId>> unsettled =

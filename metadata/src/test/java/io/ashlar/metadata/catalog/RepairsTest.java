@@ -11,9 +11,11 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Usage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +61,70 @@ class RepairsTest extends CatalogFixture {
         assertEquals(0, look(GRACE + 1));
         expire(2);
         assertEquals(0, look(GRACE + 2), "it begins anew");
+    }
+
+    private void lowerToOneMirror() {
+        accepted(new Command.ChangeSettings("db", Map.of("mirrors", "1")));
+    }
+
+    private ExtentRow current() {
+        return tables.extents().require(EXTENT);
+    }
+
+    @Test
+    void aSurplusMirrorThatIsDownIsKeptUntilItCanRetireAsAMember() {
+        expire(2);
+        removeMember(B);
+        lowerToOneMirror();
+        assertEquals(0, look(1));
+        assertEquals(0, look(2 * GRACE));
+        revive(2);
+        assertEquals(0, look(2 * GRACE + 1));
+
+        addMember(B);
+        assertEquals(1, look(2 * GRACE + 2));
+        assertEquals(List.of(B), current().retiring());
+        removeMember(B);
+        assertEquals(1, look(2 * GRACE + 3));
+        assertEquals(List.of(A), current().mirrors());
+    }
+
+    @Test
+    void aDrainDeletesASurplusMirrorThatIsDown() {
+        expire(2);
+        removeMember(B);
+        lowerToOneMirror();
+        drainServer(2);
+        assertEquals(1, look(1));
+        assertEquals(List.of(A), current().mirrors());
+    }
+
+    @Test
+    void aReachableMemberIsNotRetiredInFavourOfOneThatIsDown() {
+        expire(1);
+        lowerToOneMirror();
+        look(1);
+        assertEquals(List.of(), current().retiring());
+    }
+
+    @Test
+    void theMirrorOnASlowDeviceRetiresFirst() {
+        accepted(new Command.SetDeviceSlow(device(1), true, ""));
+        lowerToOneMirror();
+        look(1);
+        assertEquals(List.of(A), current().retiring());
+    }
+
+    @Test
+    void aMirrorIsKeptIfItsReplacementBecomesSurplusBeforeItIsComplete() {
+        expire(2);
+        removeMember(B);
+        look(1);
+        assertEquals(1, look(GRACE + 1));
+        lowerToOneMirror();
+        look(GRACE + 2);
+        assertEquals(List.of(A, B), current().mirrors());
+        assertEquals(0, look(GRACE + 3));
     }
 
     @Test
