@@ -152,8 +152,15 @@ final class AvoidanceRule {
         return flushes.writeOrFlushWaitsSince(member, state.now() - MAX_WAIT);
     }
 
+    /** A server in maintenance mode is about to stop, so its copy does not count. */
     private boolean hasEnoughCopies(Predicate<MirrorSession> counts) {
-        return state.copies(counts.and(state::canServeReads).and(other -> !isAvoided(other)))
+        return state.copies(
+                        counts.and(state::canServeReads)
+                                .and(other ->
+                                        !isAvoided(other)
+                                                && !state.port
+                                                        .liveness()
+                                                        .isInMaintenance(other.server())))
                 >= SlowDeviceLimits.requiredCopies(state.policy);
     }
 }

@@ -52,6 +52,7 @@ public final class Liveness {
     private final ArrayDeque<Pause> pauses = new ArrayDeque<>();
 
     private Set<DeviceId> slowDevices = Set.of();
+    private Set<ServerId> inMaintenance = Set.of();
     private Avoided avoided = Avoided.NONE;
     private Set<ServerId> alive = Set.of();
     private boolean ticking;
@@ -121,6 +122,15 @@ public final class Liveness {
     /** Sets the devices that the metadata group has marked as slow. */
     public void slowDevices(Set<DeviceId> ids) {
         slowDevices = ids;
+    }
+
+    /** Sets the servers that are in maintenance mode. */
+    public void maintenance(Set<ServerId> servers) {
+        inMaintenance = servers;
+    }
+
+    boolean isInMaintenance(ServerId server) {
+        return !inMaintenance.isEmpty() && inMaintenance.contains(server);
     }
 
     /** Whether the metadata group has marked a device as slow. */

@@ -245,6 +245,11 @@ public final class Shard implements AutoCloseable {
         liveness.slowDevices(slow);
     }
 
+    /** See {@link Liveness#maintenance}. */
+    public void maintenance(Set<ServerId> servers) {
+        liveness.maintenance(servers);
+    }
+
     /** See {@link Liveness#judged}. */
     public void avoid(Avoided avoided, Set<ServerId> alive) {
         liveness.judged(avoided, alive);

@@ -66,6 +66,14 @@ final class AvoidanceRuleTest {
     }
 
     @Test
+    void aSlowMirrorRejoinsWhenAnotherServerEntersMaintenanceMode() {
+        keepBOut();
+        fixture.enterMaintenance(C);
+        fixture.pass(100);
+        assertTrue(beginsToJoin());
+    }
+
+    @Test
     void aWriteDoesNotWaitForASlowDevice() {
         CoordinatorFixture.Outcome write = fixture.write(0, 1);
         List.of(A, C).forEach(fixture::written);

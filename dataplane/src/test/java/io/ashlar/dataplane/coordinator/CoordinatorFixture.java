@@ -484,6 +484,10 @@ final class CoordinatorFixture implements CoordinatorPort {
                         .collect(Collectors.toSet()));
     }
 
+    void enterMaintenance(MirrorId mirror) {
+        liveness.maintenance(Set.of(location(mirror).server()));
+    }
+
     /**
      * The metadata leader hears from the servers of the mirrors in {@code alive}, and has found
      * those of {@code impaired} to be impaired, and the file systems of {@code full} to be full.

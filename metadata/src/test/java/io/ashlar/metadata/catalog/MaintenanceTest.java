@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -27,6 +28,7 @@ import io.ashlar.metadata.catalog.periodic.MaintenanceExpiry;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.NewsKind;
@@ -82,6 +84,26 @@ class MaintenanceTest extends CatalogFixture {
 
     private Answer.MaintenanceStatus status(int n) {
         return (Answer.MaintenanceStatus) catalog.ask(new Query.ShowMaintenance(server(n)));
+    }
+
+    @Test
+    void aMirrorThatIsKeptOutForSlownessMustRejoinBeforeTheServerStops() {
+        accepted(new Command.SetDeviceSlow(device(3), true, ""));
+        acquire(2);
+        ExtentRow row = tables.extents().require(extent);
+        MirrorId slow = row.mirrors().getLast();
+        accepted(
+                new Command.ChangeMembers(
+                        List.of(new Command.RemoveMember(extent, 1, row.setVersion(), slow))));
+        assertEquals(List.of(), status(3).resyncing(), "an exit does not wait for it");
+
+        assertEquals(DONE, enter(1));
+        assertTrue(status(1).risk().contains("its mirror on server-3 is not in sync"));
+
+        accepted(
+                new Command.ChangeMembers(
+                        List.of(new Command.AddMember(extent, 1, row.setVersion() + 1, slow))));
+        assertEquals("", status(1).risk());
     }
 
     private Plan plan(TablesView tables, int level, Command command) {

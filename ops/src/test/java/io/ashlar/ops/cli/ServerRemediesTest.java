@@ -107,9 +107,10 @@ class ServerRemediesTest extends Remedies {
     }
 
     @Test
-    void aMirrorThatIsKeptOutBlocksMaintenanceButNoMove() {
+    void aMirrorThatIsKeptOutBlocksNeitherMaintenanceNorAMove() {
         keepOutTheMirrorOnServer2();
-        fails("because that device is slow", "server maintenance enter server-1");
+        ashlar("server maintenance enter server-1 --no-wait");
+        ashlar("server maintenance exit server-1 --no-wait");
         site.addServer();
         ashlar("mirror move db --from server-1 --to server-4");
         assertEquals(1, site.view("db").extents().getFirst().retiring().size());

@@ -122,10 +122,16 @@ public final class Maintenance {
                             .filter(row -> row.state() == ServerState.ALIVE)
                             .map(ServerRow::id)
                             .collect(Collectors.toSet());
+            Set<ServerId> inMaintenance =
+                    found.servers().stream()
+                            .filter(ServerRow::inMaintenance)
+                            .map(ServerRow::id)
+                            .collect(Collectors.toSet());
             Optional<Avoided> avoided = avoided();
             for (Shard shard : shards) {
                 shard.execute(() -> {
                     shard.avoidForReads(slow);
+                    shard.maintenance(inMaintenance);
                     shard.avoid(
                             avoided.orElse(Avoided.NONE), avoided.isPresent() ? alive : Set.of());
                 });

@@ -48,7 +48,8 @@ public final class MaintenanceProgress {
                                 }
                                 if (device.state() == DeviceState.FAILED) {
                                     failed.add(Views.name(tables, at.volume()));
-                                } else if (!extent.current().contains(key.mirror())) {
+                                } else if (!extent.current().contains(key.mirror())
+                                        && !rule.isKeptOutForSlowness(extent, key.mirror())) {
                                     resyncing.add(Views.name(tables, at.volume()));
                                 }
                             });

@@ -113,7 +113,13 @@ public final class Availability {
                 extent,
                 copies(
                         tables,
-                        extent.current().stream().filter(other -> has(other) && !isAvoided(other))),
+                        extent.current().stream()
+                                .filter(other ->
+                                        has(other)
+                                                && !isAvoided(other)
+                                                && !tables.servers()
+                                                        .require(Views.serverOf(tables, other))
+                                                        .inMaintenance())),
                 FlattenRule.mustCopy(tables, volume));
     }
 

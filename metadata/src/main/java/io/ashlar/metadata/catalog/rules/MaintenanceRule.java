@@ -186,10 +186,12 @@ public final class MaintenanceRule {
         int reachable =
                 Availability.copies(
                         tables,
-                        extent.current().stream()
+                        extent.mirrors().stream()
+                                .filter(mirror -> !stopping.contains(serverOf(mirror)))
                                 .filter(mirror ->
-                                        states.isCopy(mirror)
-                                                && !stopping.contains(serverOf(mirror))));
+                                        extent.current().contains(mirror)
+                                                ? states.isCopy(mirror)
+                                                : rejoinsOnEntry(extent, mirror)));
         // A move may complete at any time: its new mirror then replaces the retiring one.
         long stopped =
                 extent.mirrors().stream()
@@ -198,6 +200,20 @@ public final class MaintenanceRule {
                                         && !extent.retiring().contains(mirror))
                         .count();
         return Math.clamp(volume.policy().mirrors() - stopped, 0, reachable);
+    }
+
+    /**
+     * A mirror that is kept out for slowness rejoins when the server enters maintenance mode. From
+     * then on, it counts only once it is in sync.
+     */
+    private boolean rejoinsOnEntry(ExtentRow extent, MirrorId mirror) {
+        return !tables.servers().require(server).inMaintenance()
+                && isKeptOutForSlowness(extent, mirror);
+    }
+
+    /** Whether a mirror is out of sync on purpose, because its device is slow. */
+    public boolean isKeptOutForSlowness(ExtentRow extent, MirrorId mirror) {
+        return Views.device(tables, mirror).slow() && availability.mayBeKeptOut(extent, mirror);
     }
 
     private String describe(
@@ -215,13 +231,12 @@ public final class MaintenanceRule {
             } else if (!availability.has(mirror)) {
                 causes.add("its device on " + at + " has failed");
             } else if (availability.mayBeKeptOut(extent, mirror)) {
-                causes.add(
-                        "its mirror on "
-                                + at
-                                + " is not in sync, because that device is "
-                                + (Views.device(tables, mirror).slow()
-                                        ? "slow"
-                                        : "avoided, as 'ashlar explain' shows"));
+                if (!rejoinsOnEntry(extent, mirror)) {
+                    causes.add(
+                            "its mirror on "
+                                    + at
+                                    + " is not in sync, because that device is avoided, as 'ashlar explain' shows");
+                }
             } else if (!extent.current().contains(mirror)) {
                 causes.add("its mirror on " + at + " is not in sync");
             } else if (states.isDamaged(mirror)) {
