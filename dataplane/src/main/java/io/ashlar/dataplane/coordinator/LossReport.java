@@ -3,6 +3,7 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Publications;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Supplier;
@@ -16,24 +17,29 @@ import java.util.function.Supplier;
  * as long as the metadata marks the loss as unreported. This class has that mark cleared once a
  * client has flushed and the volume has been served for {@link Timing#LOSS_GRACE}. A client may
  * therefore see the error twice, or see it although it lost nothing.
+ *
+ * <p>That rule does not apply to a volume with several publications. Each client's server records
+ * that its publication was told, however late that is.
  */
 final class LossReport {
 
     private static final long RETRY = Duration.ofSeconds(5).toNanos();
 
     private final CoordinatorPort port;
+    private final boolean byPublication;
     private boolean unreported;
     private boolean reported;
     private long servingSince;
     private long recordedAt;
 
-    LossReport(CoordinatorPort port) {
+    LossReport(CoordinatorPort port, Publications publications) {
+        this.byPublication = publications.several();
         this.port = port;
     }
 
     /** Called when the volume starts serving. */
     void begin(Collection<ExtentRow> rows) {
-        unreported = rows.stream().anyMatch(ExtentRow::lossUntold);
+        unreported = !byPublication && rows.stream().anyMatch(ExtentRow::lossUntold);
         servingSince = port.now();
         recordedAt = servingSince;
     }
@@ -62,7 +68,7 @@ final class LossReport {
             if (row.lossUntold()) {
                 port.propose(
                         new Command.RecordLossTold(
-                                row.id(), epoch, row.setVersion(), row.lossyActivations()));
+                                row.id(), epoch, row.setVersion(), row.lossyActivations(), 0));
             }
         }
     }

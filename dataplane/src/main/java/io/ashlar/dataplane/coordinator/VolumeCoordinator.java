@@ -116,11 +116,11 @@ public final class VolumeCoordinator {
         this.timing = timing;
         this.budget = budget;
         this.probedAt = port.now();
-        this.losses = new LossReport(port);
         this.labels = new MirrorLabels(view);
         VolumeRow volume = view.volume();
         sessionNumberBase = SessionNumber.before(volume.lease().holder());
         sizeBytes = volume.sizeBytes();
+        losses = new LossReport(port, volume.publications());
         minimumCopies = new MinimumCopies(volume.policy().minCopies());
         layout = new Layout(volume.extentBytes());
         this.self = self;

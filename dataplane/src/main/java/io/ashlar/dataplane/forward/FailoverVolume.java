@@ -2,6 +2,7 @@ package io.ashlar.dataplane.forward;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.forward.PendingRequests.Kind;
+import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
@@ -102,6 +103,10 @@ public final class FailoverVolume implements AttachedVolume {
     /** Present if the client is a path of a multipath host. */
     private @Nullable PathClaim claim;
 
+    /** The most losses that the client was told of, or has declared not to concern it. */
+    private long lossesTold;
+
+    private @Nullable LongConsumer onLossesTold;
     private Runnable onLost = () -> {};
     private Runnable clientCheck = () -> {};
     private Runnable onWritesWait = () -> {};
@@ -183,6 +188,7 @@ public final class FailoverVolume implements AttachedVolume {
 
     private void flushed(long mark, Reply<Done> reply) {
         unflushedWrites.settle(mark);
+        told(route.losses());
         if (claim == null ? mustReportLoss : claim.reportsLoss()) {
             mustReportLoss = false;
             reply.failed(
@@ -223,10 +229,34 @@ public final class FailoverVolume implements AttachedVolume {
 
     @Override
     public void declareNew() {
+        told(initialLosses);
         if (claim == null) {
             lossesReported(initialLosses);
         } else {
             claim.told(initialLosses);
+        }
+    }
+
+    @Override
+    public void onLossesTold(LongConsumer action) {
+        onLossesTold = action;
+    }
+
+    /**
+     * The report may not arrive. It has if the client is still connected after the grace period.
+     */
+    private void told(long losses) {
+        if (onLossesTold != null && route.untold() && losses > lossesTold) {
+            lossesTold = losses;
+            Future<?> _ =
+                    loop.schedule(
+                            () -> confirmTold(losses), Timing.LOSS_GRACE, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void confirmTold(long losses) {
+        if (onLossesTold != null && !over) {
+            onLossesTold.accept(losses);
         }
     }
 

@@ -112,9 +112,10 @@ final class HolderSession {
      * Whether new clients must be told that unflushed writes were lost. The lease holder sends this
      * flag only when the session opens, so this method applies the lease holder's own rule for
      * clearing it: clients are told until one of them has flushed and the grace period has passed.
+     * With several publications, one client's flush says nothing about the others.
      */
     private boolean untold() {
-        return untold && !(told && late);
+        return untold && !(told && late && admission.numbers().size() <= 1);
     }
 
     private void late() {

@@ -227,7 +227,7 @@ public final class StorageServer implements AutoCloseable {
         ClientResources clients =
                 new ClientResources(
                         limits.inFlight(), VolumeLoads.standard(hosted.activity()), metrics);
-        VolumeOpener opener = new VolumeOpener(placements);
+        VolumeOpener opener = new VolumeOpener(client, placements);
         exports = new VolumeCatalog(client, placements, opener);
         NbdServer nbd =
                 closing(

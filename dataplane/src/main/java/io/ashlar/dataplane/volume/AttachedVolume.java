@@ -63,6 +63,11 @@ public interface AttachedVolume {
     default void lossesReported(long losses) {}
 
     /**
+     * Sets the action for when the client is known to need no further report of this many losses.
+     */
+    default void onLossesTold(LongConsumer action) {}
+
+    /**
      * Returns the block status of a range. The runs begin at the start of the range, but may not
      * reach its end. Adjacent runs differ in kind.
      */

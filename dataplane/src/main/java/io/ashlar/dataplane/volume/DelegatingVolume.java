@@ -64,6 +64,11 @@ public abstract class DelegatingVolume implements AttachedVolume {
     }
 
     @Override
+    public void onLossesTold(LongConsumer action) {
+        volume.onLossesTold(action);
+    }
+
+    @Override
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         volume.allocation(offset, length, reply);
     }

@@ -16,6 +16,8 @@ import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Publications;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,20 @@ final class LossReportTest implements BlockSource {
 
         assertEquals("done", flush.toString());
         assertTrue(recordedAsReported());
+    }
+
+    @Test
+    void aFlushDoesNotEndTheReportsOfOtherPublications() {
+        List<ExtentRow> rows = List.of(fixture.coordinator().status().getFirst().row());
+        Publications two = Publications.NONE.with("a", false, true).with("b", false, true);
+        LossReport report = new LossReport(fixture, two);
+        report.begin(rows);
+        report.flushed();
+        fixture.pass(70_000);
+        report.tick(() -> rows, 1);
+
+        assertTrue(rows.getFirst().lossUntold());
+        assertFalse(recordedAsReported());
     }
 
     @Test

@@ -271,6 +271,27 @@ class FailoverVolumeTest {
     }
 
     @Test
+    void aReportCountsOnlyIfItsClientStaysConnected() {
+        List<String> confirmed = new ArrayList<>();
+        for (String name : List.of("silent", "broken", "stays")) {
+            ManualVolume route = manual();
+            route.flushes = true;
+            FailoverVolume client = client(new Route(route, new ServerId("holder"), 6, 1, true));
+            client.onLossesTold(losses -> confirmed.add(name + losses));
+            if (!name.equals("silent")) {
+                Pair.flush(client);
+                route.answerAll();
+            }
+            if (name.equals("broken")) {
+                client.detach();
+            }
+        }
+        assertEquals(List.of(), confirmed);
+        passTime(60_000);
+        assertEquals(List.of("stays1"), confirmed);
+    }
+
+    @Test
     void aFlushInFlightReportsTheLossToo() {
         Pair.write(volume, 1);
         first.answerAll();

@@ -94,7 +94,8 @@ final class MetadataBugs {
                 case Command.AddMember m ->
                         new Command.AddMember(m.extent(), epoch, version, m.mirror());
                 case Command.RecordLossTold t ->
-                        new Command.RecordLossTold(t.extent(), epoch, version, t.losses());
+                        new Command.RecordLossTold(
+                                t.extent(), epoch, version, t.losses(), t.publication());
             };
         }
     }

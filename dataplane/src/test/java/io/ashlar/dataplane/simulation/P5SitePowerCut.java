@@ -101,7 +101,8 @@ final class P5SitePowerCut {
                         row.id(),
                         world.leaseEpoch(volume.id()),
                         row.setVersion(),
-                        row.lossyActivations());
+                        row.lossyActivations(),
+                        0);
         world.metadata().own(new Command.ChangeMembers(List.of(told)));
     }
 

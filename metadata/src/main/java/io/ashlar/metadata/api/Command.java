@@ -616,8 +616,10 @@ public sealed interface Command {
      *
      * @param losses the number of losses that clients were told about. Each takeover that may have
      *     lost writes (a lossy activation) counts as one
+     * @param publication the publication whose client was told; 0 for all clients
      */
-    record RecordLossTold(ExtentId extent, long epoch, long setVersion, long losses)
+    record RecordLossTold(
+            ExtentId extent, long epoch, long setVersion, long losses, long publication)
             implements MemberChange {}
 
     /**

@@ -26,7 +26,8 @@ final class MemberCodec {
                             .setLossy(a.lossy());
             case MemberEvent.MemberRemoved r -> p.getRemovedBuilder().setMirror(r.mirror().value());
             case MemberEvent.MemberAdded a -> p.getAddedBuilder().setMirror(a.mirror().value());
-            case MemberEvent.LossTold t -> p.getLossToldBuilder().setLosses(t.losses());
+            case MemberEvent.LossTold t ->
+                    p.getLossToldBuilder().setLosses(t.losses()).setPublication(t.publication());
         }
         return p.build();
     }
@@ -51,7 +52,12 @@ final class MemberCodec {
                     new MemberEvent.MemberAdded(
                             extent, epoch, version, new MirrorId(p.getAdded().getMirror()));
             case LOSS_TOLD ->
-                    new MemberEvent.LossTold(extent, epoch, version, p.getLossTold().getLosses());
+                    new MemberEvent.LossTold(
+                            extent,
+                            epoch,
+                            version,
+                            p.getLossTold().getLosses(),
+                            p.getLossTold().getPublication());
             case KIND_NOT_SET -> throw Parsing.unknownKind("member event");
         };
     }
@@ -70,7 +76,8 @@ final class MemberCodec {
                             .setLossy(a.lossy());
             case Command.RemoveMember r -> p.getRemoveBuilder().setMirror(r.mirror().value());
             case Command.AddMember a -> p.getAddBuilder().setMirror(a.mirror().value());
-            case Command.RecordLossTold t -> p.getLossToldBuilder().setLosses(t.losses());
+            case Command.RecordLossTold t ->
+                    p.getLossToldBuilder().setLosses(t.losses()).setPublication(t.publication());
         }
         return p.build();
     }
@@ -95,7 +102,12 @@ final class MemberCodec {
                     new Command.AddMember(
                             extent, epoch, version, new MirrorId(p.getAdd().getMirror()));
             case LOSS_TOLD ->
-                    new Command.RecordLossTold(extent, epoch, version, p.getLossTold().getLosses());
+                    new Command.RecordLossTold(
+                            extent,
+                            epoch,
+                            version,
+                            p.getLossTold().getLosses(),
+                            p.getLossTold().getPublication());
             case KIND_NOT_SET -> throw Parsing.unknownKind("member change");
         };
     }

@@ -147,7 +147,7 @@ public final class RowCodec {
             p.setFlushed(RollbackCodec.encode(row.flushed()));
         }
         row.history().forEach(start -> p.addHistory(encode(start)));
-        p.setLossesRecorded(row.losses().count());
+        p.setLossesRecorded(row.losses().count()).addAllToldPublications(row.losses().told());
         row.losses().starts().forEach(start -> p.addLossStarts(encode(start)));
         row.overrides().forEach(made -> p.addOverrides(encode(made)));
         row.move().ifPresent(move -> p.setMove(BalanceCodec.encode(move)));
@@ -182,7 +182,10 @@ public final class RowCodec {
                 IdCodec.each(p.getOverridesList(), RowCodec::decode),
                 RollbackCodec.decode(p.getFlushed()),
                 IdCodec.mirrorIds(p.getRolledBackList()),
-                new LossHistory(p.getLossesRecorded(), epochStarts(p.getLossStartsList())),
+                new LossHistory(
+                        p.getLossesRecorded(),
+                        epochStarts(p.getLossStartsList()),
+                        p.getToldPublicationsList()),
                 p.hasMove() ? Optional.of(BalanceCodec.decode(p.getMove())) : Optional.empty());
     }
 

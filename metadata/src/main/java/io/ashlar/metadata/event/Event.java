@@ -627,6 +627,16 @@ public sealed interface Event {
         public MembersChanged {
             changes = List.copyOf(changes);
         }
+
+        @Override
+        public int level() {
+            return changes.stream()
+                            .anyMatch(change ->
+                                    change instanceof MemberEvent.LossTold told
+                                            && told.publication() != 0)
+                    ? Feature.LOSSES_BY_PUBLICATION.peerLevel()
+                    : Event.super.level();
+        }
     }
 
     /**

@@ -56,7 +56,9 @@ public sealed interface MemberEvent {
      * Clients were told about lost writes. {@code losses} is the number of lossy activations
      * (takeovers that may have lost writes) that they now know about. It must exceed the previously
      * recorded number, and must not exceed the number of lossy activations of the extent.
+     *
+     * @param publication the publication whose client was told of all losses; 0 for all clients
      */
-    record LossTold(ExtentId extent, long epoch, long setVersion, long losses)
+    record LossTold(ExtentId extent, long epoch, long setVersion, long losses, long publication)
             implements MemberEvent {}
 }

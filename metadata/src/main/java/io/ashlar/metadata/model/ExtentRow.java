@@ -209,6 +209,11 @@ public record ExtentRow(
         return lossyActivations > lossesTold;
     }
 
+    /** Whether the client of this publication has yet to be told of a loss; 0 for none. */
+    public boolean lossUntoldTo(long publication) {
+        return lossUntold() && !losses.told().contains(publication);
+    }
+
     /**
      * Whether an operator's override is pending, because no coordinator has activated the extent
      * since. The next activation then counts as lossy.
@@ -273,7 +278,10 @@ public record ExtentRow(
 
     /** Returns a copy with this number of losses reported to clients. */
     public ExtentRow withLossesTold(long told) {
-        return copy(row -> row.lossesTold = told);
+        return copy(row -> {
+            row.lossesTold = told;
+            row.losses = losses.withTold(List.of());
+        });
     }
 
     /** The in-sync mirrors that were not rolled back. */

@@ -120,6 +120,8 @@ public enum Feature {
     REQUEST_EXPIRY(15, 0),
     /** Volumes that read from a backup or an NBD export while they copy it. */
     EXTERNAL_SOURCES(16, 11),
+    /** Records of the publications that were told of lost writes. */
+    LOSSES_BY_PUBLICATION(17, 0),
     /** A minimum of one copy for a volume with three or more mirrors. */
     SINGLE_COPY(17, 0),
     /** Settings for deletion that give up the undelete period, or data for space. */

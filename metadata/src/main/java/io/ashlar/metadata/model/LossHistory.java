@@ -20,11 +20,12 @@ import java.util.List;
  * @param count the number of lossy activations that the entries cover
  * @param starts the entries, at most {@link #MOST}; their epochs and sequence numbers both increase
  *     strictly
+ * @param told the numbers of the publications that were told of all losses, while others were not
  */
-public record LossHistory(long count, List<EpochStart> starts) {
+public record LossHistory(long count, List<EpochStart> starts, List<Long> told) {
 
     /** Nothing is recorded. */
-    public static final LossHistory NONE = new LossHistory(0, List.of());
+    public static final LossHistory NONE = new LossHistory(0, List.of(), List.of());
 
     /**
      * The maximum number of entries. Beyond it the oldest two are merged, which can overstate the
@@ -32,9 +33,10 @@ public record LossHistory(long count, List<EpochStart> starts) {
      */
     public static final int MOST = 8;
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public LossHistory {
         starts = List.copyOf(starts);
+        told = List.copyOf(told);
     }
 
     /**
@@ -42,7 +44,7 @@ public record LossHistory(long count, List<EpochStart> starts) {
      * may be lost.
      */
     public static LossHistory unknownBefore(long epoch, long count) {
-        return new LossHistory(count, List.of(new EpochStart(epoch, 1)));
+        return new LossHistory(count, List.of(new EpochStart(epoch, 1)), List.of());
     }
 
     /** Returns a copy with one more lossy activation. */
@@ -54,6 +56,11 @@ public record LossHistory(long count, List<EpochStart> starts) {
             long firstSeq = all.removeFirst().firstSeq();
             all.set(0, new EpochStart(all.getFirst().epoch(), firstSeq));
         }
-        return new LossHistory(count + 1, all);
+        return new LossHistory(count + 1, all, List.of());
+    }
+
+    /** Returns a copy with these told publications. */
+    public LossHistory withTold(List<Long> publications) {
+        return new LossHistory(count, starts, publications);
     }
 }

@@ -49,6 +49,11 @@ public record Publications(long changes, List<Publication> rows) {
         return node.startsWith("nqn.");
     }
 
+    /** Whether there are several, which must each be told of lost writes. */
+    public boolean several() {
+        return rows.size() > 1;
+    }
+
     /** Returns the publications whose nodes are NVMe hosts. */
     public List<Publication> hosts() {
         return rows.stream().filter(row -> isHost(row.node())).toList();

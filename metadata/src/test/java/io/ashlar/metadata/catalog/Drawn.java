@@ -373,7 +373,7 @@ public final class Drawn {
         long version = e.setVersion() + upTo(2);
         MirrorId mirror = e.mirrors().get(upTo(e.mirrors().size()));
         return switch (upTo(4)) {
-            case 3 -> new Command.RecordLossTold(e.id(), epoch, version, upTo(3));
+            case 3 -> new Command.RecordLossTold(e.id(), epoch, version, upTo(3), 0);
             case 0 -> new Command.RemoveMember(e.id(), epoch, version, mirror);
             case 1 -> new Command.AddMember(e.id(), epoch, version, mirror);
             default ->

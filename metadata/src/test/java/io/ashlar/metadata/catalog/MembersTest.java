@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Command.AddMember;
 import io.ashlar.metadata.api.Command.MemberChange;
 import io.ashlar.metadata.api.Command.RecordLossTold;
 import io.ashlar.metadata.api.Command.RemoveMember;
+import io.ashlar.metadata.codec.RowCodec;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import java.util.ArrayList;
@@ -63,12 +64,31 @@ class MembersTest extends CatalogFixture {
     void aLossIsUntoldUntilItIsRecordedAsToldOnce() {
         ExtentRow lossy = applied(new Activate(EXTENT, 1, 1, List.of(A), 1, true));
         assertEquals(true, lossy.lossUntold());
-        refused(new RecordLossTold(EXTENT, 1, 2, 2));
-        refused(new RecordLossTold(EXTENT, 1, 1, 1));
-        ExtentRow told = applied(new RecordLossTold(EXTENT, 1, 2, 1));
+        refused(new RecordLossTold(EXTENT, 1, 2, 2, 0));
+        refused(new RecordLossTold(EXTENT, 1, 1, 1, 0));
+        ExtentRow told = applied(new RecordLossTold(EXTENT, 1, 2, 1, 0));
         assertEquals(false, told.lossUntold());
         assertEquals(2, told.setVersion(), "the set is as before");
-        refused(new RecordLossTold(EXTENT, 1, 2, 1));
+        refused(new RecordLossTold(EXTENT, 1, 2, 1, 0));
+    }
+
+    @Test
+    void eachPublicationIsToldOfEachLoss() {
+        accepted(new Command.PublishVolume("db", "a", false, true));
+        accepted(new Command.PublishVolume("db", "b", false, true));
+        accepted(new Command.PublishVolume("db", "reader", true, true));
+        applied(new Activate(EXTENT, 1, 1, List.of(A), 1, true));
+
+        ExtentRow one = applied(new RecordLossTold(EXTENT, 1, 2, 1, 1));
+        assertEquals(List.of(false, true), List.of(one.lossUntoldTo(1), one.lossUntoldTo(2)));
+        assertEquals(one, RowCodec.decode(RowCodec.encode(one)));
+
+        forceLease(VOLUME, 2);
+        assertEquals(
+                true, applied(new Activate(EXTENT, 2, 2, List.of(A), 5, true)).lossUntoldTo(1));
+        refused(new RecordLossTold(EXTENT, 2, 3, 1, 2));
+        assertEquals(true, applied(new RecordLossTold(EXTENT, 2, 3, 2, 2)).lossUntold());
+        assertEquals(false, applied(new RecordLossTold(EXTENT, 2, 3, 2, 1)).lossUntold());
     }
 
     @Test

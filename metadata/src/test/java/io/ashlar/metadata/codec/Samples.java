@@ -503,7 +503,7 @@ public final class Samples {
                                         EXTENT, 9, 8, List.of(MIRROR, OTHER), 77, true),
                                 new MemberEvent.MemberRemoved(EXTENT, 9, 9, MIRROR),
                                 new MemberEvent.MemberAdded(EXTENT, 9, 10, MIRROR))),
-                new Event.MembersChanged(List.of(new MemberEvent.LossTold(EXTENT, 9, 10, 2))),
+                new Event.MembersChanged(List.of(new MemberEvent.LossTold(EXTENT, 9, 10, 2, 0))),
                 new Event.MirrorsPlanned(
                         EXTENT,
                         6,
@@ -754,7 +754,7 @@ public final class Samples {
                 new Command.ExpireServer(SERVER, 12),
                 new Command.ReturnServer(SERVER, 12),
                 new Command.FormCluster(CLUSTER),
-                new Command.ChangeMembers(List.of(new Command.RecordLossTold(EXTENT, 9, 10, 2))),
+                new Command.ChangeMembers(List.of(new Command.RecordLossTold(EXTENT, 9, 10, 2, 0))),
                 new Command.DrainServer(SERVER, true),
                 new Command.PlanMirrors(
                         EXTENT, 6, List.of(MIRROR, OTHER), List.of(MIRROR), Optional.of(DEVICE)),
@@ -1400,8 +1400,8 @@ public final class Samples {
                                                                                 new EpochStart(
                                                                                         3, 1),
                                                                                 new EpochStart(
-                                                                                        9,
-                                                                                        70))))))))),
+                                                                                        9, 70)),
+                                                                        List.of()))))))),
                 new Reply.Answered(
                         new Answer.MaintenanceStatus(
                                 SERVER_ROW.withMaintenance(Optional.of(WINDOW)),

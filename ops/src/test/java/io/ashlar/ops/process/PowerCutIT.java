@@ -42,7 +42,8 @@ class PowerCutIT {
             assertFalse(flushFails(NewClient.attach(server, "resumed")));
             assertTrue(flushFails(PlainClient.attach(server, "resumed")));
 
-            assertTrue(hook(server, "prepare", "shared:1", "").contains("also published to 'b'"));
+            assertEquals("", hook(server, "prepare", "shared:1", ""));
+            assertFalse(flushFails(PlainClient.attach(server, "shared:1")));
             assertTrue(flushFails(PlainClient.attach(server, "shared:2")));
             assertTrue(hook(server, "prepare", "missing", "").contains("disk 'missing'"));
             declaresOnlyANewGuest(server);

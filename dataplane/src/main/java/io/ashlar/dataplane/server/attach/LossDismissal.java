@@ -11,14 +11,20 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumeView;
+import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Records a volume's losses as reported, after the only client that could write to it has ended
- * (protocol.md, "New clients").
+ * Records a volume's losses as reported to a publication, because its client was told or has ended
+ * (protocol.md, "Reporting lost writes").
  */
 final class LossDismissal {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LossDismissal.class);
 
     /** Each resync that completes meanwhile can make an attempt fail. */
     private static final int ATTEMPTS = 10;
@@ -42,7 +48,7 @@ final class LossDismissal {
         Thread.startVirtualThread(() -> {
             try {
                 if (!export.readOnly()) {
-                    dismiss(export.id().orElseThrow());
+                    dismiss(read(export.id().orElseThrow()));
                 }
                 reply.done(export);
             } catch (StorageException e) {
@@ -53,43 +59,81 @@ final class LossDismissal {
         });
     }
 
-    private void dismiss(VolumeId volume) {
-        // A retry must not cover a later loss, which the new client may have suffered.
-        List<ExtentRow> lost =
-                read(volume).extents().stream().filter(ExtentRow::lossUntold).toList();
+    /**
+     * Records in the background that the client was told of this many losses. For a volume without
+     * other publications, the coordinator does that.
+     */
+    void told(VolumeId volume, long losses) {
+        Thread.startVirtualThread(() -> {
+            try {
+                VolumeView view = read(volume);
+                if (view.volume().publications().several()
+                        && view.extents().stream().mapToLong(ExtentRow::lossyActivations).sum()
+                                == losses) {
+                    dismiss(view);
+                }
+            } catch (StorageException e) {
+                LOG.warn(
+                        "volume {}: a client may be told of its lost writes again: {}",
+                        volume,
+                        e.getMessage());
+            }
+        });
+    }
+
+    /**
+     * A retry must not cover a later loss than those in this view, which the client may have
+     * suffered.
+     */
+    private void dismiss(VolumeView seen) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            VolumeView now = read(volume);
-            List<Command.MemberChange> changes = changes(lost, now);
+            VolumeView now = read(seen.volume().id());
+            boolean shared = hasOtherWriter(now);
+            long told = shared ? publication : 0;
+            List<Command.MemberChange> changes = changes(seen, now, told);
             if (changes.isEmpty()) {
                 return;
             }
-            checkOnlyWriter(now);
+            if (shared) {
+                checkLeader(now);
+            }
             var _ = client.submit(new Command.ChangeMembers(changes));
         }
         throw new StorageException(
                 ErrorCode.UNAVAILABLE, "the volume's mirrors keep changing: try again");
     }
 
-    private static List<Command.MemberChange> changes(List<ExtentRow> lost, VolumeView now) {
-        return lost.stream()
-                .filter(row -> now.extents().get(row.index()).lossesTold() < row.lossyActivations())
-                .<Command.MemberChange>map(row ->
+    private static List<Command.MemberChange> changes(VolumeView seen, VolumeView now, long told) {
+        List<Command.MemberChange> changes = new ArrayList<>();
+        for (ExtentRow lost : seen.extents()) {
+            ExtentRow row = now.extents().get(lost.index());
+            if (row.lossyActivations() == lost.lossyActivations() && row.lossUntoldTo(told)) {
+                changes.add(
                         new Command.RecordLossTold(
                                 row.id(),
                                 now.volume().lease().epoch(),
-                                now.extents().get(row.index()).setVersion(),
-                                row.lossyActivations()))
-                .toList();
+                                row.setVersion(),
+                                row.lossyActivations(),
+                                told));
+            }
+        }
+        return changes;
     }
 
-    private void checkOnlyWriter(VolumeView view) {
-        for (var other : view.volume().publications().rows()) {
-            if (!other.readOnly() && other.number() != publication) {
-                throw new StorageException(
-                        ErrorCode.HELD,
-                        "volume '%s' is also published to '%s', which may have lost writes"
-                                .formatted(view.volume().name(), other.node()));
-            }
+    private boolean hasOtherWriter(VolumeView view) {
+        return view.volume().publications().rows().stream()
+                .anyMatch(other -> !other.readOnly() && other.number() != publication);
+    }
+
+    /** A leader of release 0.3.0 would ignore the publication, and end the reports for all. */
+    private void checkLeader(VolumeView view) {
+        if (publication == 0
+                || !(client.ask(new Query.ShowFeatureLevel()) instanceof Answer.Abilities leader)
+                || leader.events() < Feature.LOSSES_BY_PUBLICATION.peerLevel()) {
+            throw new StorageException(
+                    ErrorCode.HELD,
+                    "volume '%s' is also published to others, which may have lost writes"
+                            .formatted(view.volume().name()));
         }
     }
 

@@ -5,6 +5,7 @@ import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -23,10 +24,12 @@ public final class VolumeOpener {
     /** Acquiring a lease costs about as much as taking over this many extents. */
     private static final int LEASE_WEIGHT = 4;
 
+    private final MetadataClient metadata;
     private final Placements placements;
     private final AttachQueue attaching = new AttachQueue(EXTENTS_AT_ONCE, Duration.ofSeconds(1));
 
-    public VolumeOpener(Placements placements) {
+    public VolumeOpener(MetadataClient metadata, Placements placements) {
+        this.metadata = metadata;
         this.placements = placements;
     }
 
@@ -39,11 +42,17 @@ public final class VolumeOpener {
         Reply<AttachedVolume> reply =
                 Reply.then(
                         volume -> {
-                            if (view.extents().stream().noneMatch(ExtentRow::lossUntold)) {
+                            if (view.extents().stream()
+                                    .noneMatch(row -> row.lossUntoldTo(publication))) {
                                 volume.lossesReported(
                                         view.extents().stream()
                                                 .mapToLong(ExtentRow::lossyActivations)
                                                 .sum());
+                            }
+                            if (publication != 0) {
+                                volume.onLossesTold(losses ->
+                                        new LossDismissal(metadata, publication)
+                                                .told(view.volume().id(), losses));
                             }
                             client.done(volume);
                         },

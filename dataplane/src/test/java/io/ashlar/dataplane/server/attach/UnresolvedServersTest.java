@@ -61,7 +61,7 @@ final class UnresolvedServersTest {
                         CLUSTER,
                         client,
                         none,
-                        new VolumeOpener(none),
+                        new VolumeOpener(client, none),
                         () -> Optional.of(new NvmePort(own, 3)),
                         List::of)
                 .discover(

@@ -51,7 +51,7 @@ final class VolumeCatalogTest {
     void listsWhatOpensByItsName() throws Exception {
         CompletableFuture<List<String>> names = new CompletableFuture<>();
         Placements none = new Placements(List.of());
-        new VolumeCatalog(client, none, new VolumeOpener(none))
+        new VolumeCatalog(client, none, new VolumeOpener(client, none))
                 .list(
                         Reply.of(
                                 found ->
@@ -71,7 +71,7 @@ final class VolumeCatalogTest {
     private Optional<ErrorCode> refusal(String export) throws Exception {
         CompletableFuture<Optional<ErrorCode>> result = new CompletableFuture<>();
         Placements none = new Placements(List.of());
-        new VolumeCatalog(client, none, new VolumeOpener(none))
+        new VolumeCatalog(client, none, new VolumeOpener(client, none))
                 .find(
                         export,
                         Reply.of(

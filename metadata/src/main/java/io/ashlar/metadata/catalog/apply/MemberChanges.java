@@ -13,6 +13,7 @@ import io.ashlar.metadata.event.MemberEvent.MemberRemoved;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LossHistory;
+import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
@@ -49,7 +50,10 @@ final class MemberChanges {
                     case Activated a -> activated(tables, row, a);
                     case MemberRemoved r -> removed(row, r.mirror());
                     case MemberAdded a -> added(row, a.mirror());
-                    case LossTold t -> lossReported(row, t.losses());
+                    case LossTold t ->
+                            t.publication() == 0
+                                    ? lossReported(row, t.losses())
+                                    : reportedTo(volume, row, t);
                 };
         next.ifPresent(n -> tables.extents().put(n.id(), n));
         return new Answer.MemberResult(next.isPresent(), leaseEpoch, List.of(next.orElse(row)));
@@ -135,6 +139,24 @@ final class MemberChanges {
         List<MirrorId> members = new ArrayList<>(row.inSync());
         members.add(mirror);
         return Optional.of(row.withInSync(members));
+    }
+
+    /** The losses count as reported once every publication that can write was told. */
+    private static Optional<ExtentRow> reportedTo(VolumeRow volume, ExtentRow row, LossTold t) {
+        if (t.losses() != row.lossyActivations() || !row.lossUntoldTo(t.publication())) {
+            return Optional.empty();
+        }
+        List<Long> told = new ArrayList<>();
+        boolean all = true;
+        for (Publication each : volume.publications().rows()) {
+            if (each.number() == t.publication() || !row.lossUntoldTo(each.number())) {
+                told.add(each.number());
+            } else {
+                all &= each.readOnly();
+            }
+        }
+        return Optional.of(
+                all ? row.withLossesTold(t.losses()) : row.withLosses(row.losses().withTold(told)));
     }
 
     static Optional<ExtentRow> lossReported(ExtentRow row, long losses) {

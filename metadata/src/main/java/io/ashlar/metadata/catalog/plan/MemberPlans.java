@@ -41,7 +41,8 @@ final class MemberPlans {
             case Command.AddMember a ->
                     new MemberEvent.MemberAdded(a.extent(), a.epoch(), a.setVersion(), a.mirror());
             case Command.RecordLossTold t ->
-                    new MemberEvent.LossTold(t.extent(), t.epoch(), t.setVersion(), t.losses());
+                    new MemberEvent.LossTold(
+                            t.extent(), t.epoch(), t.setVersion(), t.losses(), t.publication());
         };
     }
 
