@@ -74,6 +74,7 @@ class MembersTest extends CatalogFixture {
 
     @Test
     void eachPublicationIsToldOfEachLoss() {
+        List.of(1, 2, 3).forEach(n -> heartbeat(n, Cluster.ABLE));
         accepted(new Command.PublishVolume("db", "a", false, true));
         accepted(new Command.PublishVolume("db", "b", false, true));
         accepted(new Command.PublishVolume("db", "reader", true, true));
