@@ -161,7 +161,7 @@ def install_latest_release(release: Release, *options: str) -> None:
 
 @scenario
 def upgrade_from_release(release: Release) -> None:
-    """The release has TLS. Its nodes attach without it, until the servers demand it."""
+    """The release has a certificate of its own, so the upgrade needs no further value."""
     install_latest_release(release, "--set=tls.secretName=tls")
     with applications(release) as apps:
         writer = Writer(apps, NODES[1])

@@ -11,6 +11,11 @@ This file renders nothing, and 'lookup' finds nothing in 'helm template'.
   {{- $consent = printf "%s,tls.secretName=%s" $consent $generated }}
 {{- end }}
 
+{{- /* With a cluster, even an empty list is found. */}}
+{{- if and $tls (not $values.tls.secretName) (not (lookup "v1" "ConfigMap" $namespace "")) }}
+  {{- fail (printf "without access to the cluster, as in 'helm template', the chart cannot see whether a running release has TLS, or which keys. Set tls.secretName to a Secret of your own, or to %s for new keys. For a release without TLS, set trustedNetwork=true" $generated) }}
+{{- end }}
+
 {{- $peers := lookup "apps/v1" "StatefulSet" $namespace "ashlar-metadata" }}
 {{- $running := (lookup "v1" "ConfigMap" $namespace "ashlar").data }}
 {{- if and $running (dig "spec" "replicas" 0 $peers) }}

@@ -50,7 +50,7 @@ class ChartIT {
 
     private static final String DRIVER = "--set=metadata.addresses={m1:10801}";
     private static final String CLUSTER =
-            "--set=mode=cluster,metadata.nodes={a,b,c},server.nodes={a,b,c}";
+            "--set=mode=cluster,metadata.nodes={a,b,c},server.nodes={a,b,c},tls.secretName=ashlar-credentials";
     private static final String ALL_FEATURES =
             "--values=" + Path.of("src", "test", "resources", "chart-values.yaml");
     private static final String ALL_APIS =
@@ -334,7 +334,7 @@ class ChartIT {
                     node.attach=nvme,node.nvmeAuth=dhchap     | --nvme-tls=optional --nvme-require-auth=on --nbd-tls=mutual | '' | ''
                     share.trustedNetwork=true                 | --nbd-tls=mutual | '' | --trusted-network
                     trustedNetwork=true,tls.secretName=own    | --nbd-tls=optional --trusted-network | '' | --trusted-network
-                    trustedNetwork=true,node.attach=nvme      | --trusted-network | --trusted-network | --trusted-network
+                    trustedNetwork=true,node.attach=nvme,tls.secretName= | --trusted-network | --trusted-network | --trusted-network
                     """)
     void aPortAdmitsAnonymousClientsOnlyWithConsent(
             String values, String server, String metadata, String controller) {
@@ -635,6 +635,7 @@ class ChartIT {
                     driver  | backup.store=s3://b,runner.resources.limits.memory=1Gi | 1280Mi
                     driver  | backup.store=s3://b,runner=null           | --reset-then-reuse-values
                     driver  | backup.store=s3://b                       | backup.keySecretName
+                    cluster | tls.secretName=                           | without access to the cluster
                     cluster | node.attach=nvme                          | node.nvmeAuth
                     driver  | api.enabled=true,api.secretName=web,api.backupStores.a=s3://b,api.resources=null | api.backupKeySecretName
                     driver  | api.enabled=true                          | api.secretName

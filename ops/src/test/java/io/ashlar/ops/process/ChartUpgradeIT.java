@@ -189,6 +189,16 @@ class ChartUpgradeIT {
     }
 
     @Test
+    void anInstallationGeneratesCredentialsAndRequiresThem() throws IOException {
+        List<JsonNode> objects = render();
+
+        assertTrue(
+                ChartIT.find(objects, "Secret", "ashlar-credentials").get("data").has("tls.key"));
+        assertTrue(objects.toString().contains("--nbd-tls=mutual"));
+        assertFalse(objects.toString().contains("--trusted-network"));
+    }
+
+    @Test
     void anUpgradeKeepsTheGeneratedCredentials() throws IOException {
         api.put(RUNNING.replace("metadata: {name: ashlar-credentials}", "metadata: {name: other}"));
         assertRefused("the Secret ashlar-credentials is missing", UPGRADE);
