@@ -2,15 +2,19 @@ package io.ashlar.ops.process;
 
 import static io.ashlar.ops.process.ReleasedData.assertIdentical;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.common.config.Version;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,6 +63,13 @@ class UpgradeIT {
             ReleasedData data = ReleasedData.create(cluster, scratch, keys);
             cluster.releasedAshlar("volume", "create", "files", "--size", "96MiB");
             cluster.releasedAshlar("volume", "create", "log", "--size", "64MiB");
+            cluster.releasedAshlar("volume", "create", "pair", "--size=8MiB", "--mirrors=2");
+            cluster.releasedAshlar("volume", "create", "strict", "--size=8MiB", "--min-copies=3");
+            // One order tests the new default period, and the other an operator's own.
+            int undeleteDays = first.equals("metadata") ? 1 : 7;
+            if (undeleteDays != 1) {
+                cluster.releasedAshlar("settings", "--undelete-period", undeleteDays + "d");
+            }
             Clients.copyAndFlush(LIMIT, image, cluster.uri("server-1", "files"));
             try (Writer one = writer(cluster, 0, "server-1", "server-2", "server-3");
                     Writer other = writer(cluster, 8192, "server-3", "server-1", "server-2")) {
@@ -92,13 +103,61 @@ class UpgradeIT {
                 data.assertIntact(server);
                 assertIdentical(image, cluster.uri(server, "files"));
             }
-            SERVERS.forEach(cluster::kill);
+            assertSafeDefaults(cluster, undeleteDays);
+            assertOneCopyIsNotEnough(cluster);
+            cluster.kill("server-1");
             for (String server : SERVERS) {
                 String copy = scratch.resolve(server).toString();
                 String device = cluster.device(server).toString();
                 cluster.ashlar("device", "export", device, "--volume", "files", "--to", copy);
                 assertIdentical(image, copy);
             }
+        }
+    }
+
+    private static void assertSafeDefaults(LocalCluster cluster, int undeleteDays)
+            throws IOException {
+        Map.of("log", 2, "clone", 2, "restored", 2, "pair", 1, "strict", 3)
+                .forEach((volume, copies) ->
+                        assertEquals(copies, cluster.volume(volume).minCopies(), volume));
+
+        JsonNode settings = cluster.ashlarJson("settings", "-o", "json");
+        assertEquals(
+                Duration.ofDays(undeleteDays).toSeconds(),
+                settings.get("undeletePeriodSeconds").asLong());
+        assertFalse(settings.get("deleteSnapshotsForSpace").asBoolean(true));
+        cluster.ashlar("volume", "delete", "pair", "--yes");
+        cluster.ashlar("volume", "undelete", "pair");
+
+        for (Path directory :
+                List.of(
+                        cluster.device("server-1"),
+                        cluster.data("server-1"),
+                        cluster.data("metadata-1"))) {
+            assertEquals(
+                    "rwx------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)),
+                    directory::toString);
+        }
+    }
+
+    /**
+     * Kills two servers. A write to an old volume then waits until the operator accepts one copy.
+     */
+    private static void assertOneCopyIsNotEnough(LocalCluster cluster) {
+        cluster.kill("server-2");
+        cluster.kill("server-3");
+        String uri = cluster.uri("server-1", "log");
+        try (Program write =
+                Program.start(List.of("qemu-io", "-f", "raw", uri, "-c", "write -f 0 4k"))) {
+            Await.until(
+                    "status lists the waiting writes, and the way out",
+                    LIMIT,
+                    () -> cluster.ashlar("status"),
+                    status -> status.contains("ashlar volume set log --min-copies 1"));
+            assertTrue(write.running(), write::output);
+            cluster.ashlar("volume", "set", "log", "--min-copies", "1");
+            assertTrue(write.succeed(LIMIT).contains("wrote 4096/4096"), write::output);
         }
     }
 
