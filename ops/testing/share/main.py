@@ -65,7 +65,8 @@ class Share:
         """Runs the image's Ganesha or this machine's, and kills it at the end."""
         plugin, = pathlib.Path("/usr/lib").glob("*/ganesha/libfsalvfs.so")
         select = "" if version_4 else (
-            f"mount --bind /opt/ganesha/libfsalvfs.so {plugin}; PATH=/opt/ganesha/bin:$PATH;")
+            f"mount --bind /opt/ganesha/libfsalvfs.so {plugin}; PATH=/opt/ganesha/bin:$PATH;"
+            f" mount -t tmpfs none {plugin.parents[1]}/libnfsidmap;")  # the image has none
         with Process(["unshare", "--mount", "--pid", "--kill-child", "--mount-proc", "sh", "-ec",
                       f'{select} exec "$@"', "sh", LAUNCHER, "csi-share", "--mount", self.mount,
                       "--share", self._home / "share.json"], self._log,

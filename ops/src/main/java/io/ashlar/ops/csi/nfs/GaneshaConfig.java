@@ -18,8 +18,8 @@ final class GaneshaConfig {
     /**
      * Linux reclaims its state only from a server with the same owner and scope, and takes two
      * servers with one owner for the same. Minor version 0 is for libnfs, which has no other.
-     * Versions after 4 would exit without a capability that the pod lacks, and would open a gRPC
-     * port for administration.
+     * Versions after 4 would exit without the plugins of libnfsidmap or a capability that the pod
+     * lacks, and would open a gRPC port for administration.
      */
     static String of(Share share, Path export, Path recovery, boolean version4) {
         String owner =
@@ -67,7 +67,9 @@ final class GaneshaConfig {
                 .formatted(
                         NfsServer.PORT,
                         version4 ? "" : "Allow_Set_Io_Flusher_Fail = true;",
-                        version4 ? "" : "GRPC { Grpc_Enable = false; }",
+                        version4
+                                ? ""
+                                : "GRPC { Grpc_Enable = false; } DIRECTORY_SERVICES { Idmapping_Active = false; }",
                         LEASE_SECONDS,
                         GRACE_SECONDS,
                         owner,
