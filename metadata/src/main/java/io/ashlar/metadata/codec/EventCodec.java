@@ -7,6 +7,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Rows;
@@ -46,19 +47,21 @@ public final class EventCodec {
 
     static Events.Event encodeStamped(Stamped stamped) {
         Events.Event event = encode(stamped.event());
-        Events.Event.Builder p =
-                stamped.renumbered()
-                        ? Events.Event.newBuilder().setRenumbered(event)
-                        : event.toBuilder();
-        return p.setAtMillis(stamped.atMillis()).setGroupLevel(stamped.groupLevel()).build();
+        if (stamped.renumbered()) {
+            event = Events.Event.newBuilder().setRenumbered(event).build();
+        }
+        if (stamped.level() >= Feature.SINGLE_COPY.peerLevel()) {
+            event = Events.Event.newBuilder().setLevel17(event).build();
+        }
+        return event.toBuilder().setAtMillis(stamped.atMillis()).build();
     }
 
     static Stamped decodeStamped(Events.Event p) {
+        Events.Event event = p.hasLevel17() ? p.getLevel17() : p;
         return new Stamped(
-                decode(p.hasRenumbered() ? p.getRenumbered() : p),
+                decode(event.hasRenumbered() ? event.getRenumbered() : event),
                 p.getAtMillis(),
-                p.hasRenumbered(),
-                p.getGroupLevel());
+                event.hasRenumbered());
     }
 
     static Events.Event encode(Event event) {
@@ -141,7 +144,7 @@ public final class EventCodec {
             case LIMITED_TOKEN_CREATED ->
                     new Event.TokenCreated(
                             RecordMapper.decode(p.getLimitedTokenCreated(), TokenRow.class));
-            case RENUMBERED, KIND_NOT_SET -> throw Parsing.unknownKind("event");
+            case RENUMBERED, LEVEL_17, KIND_NOT_SET -> throw Parsing.unknownKind("event");
             default -> KINDS.decode(p.getKindCase(), p);
         };
     }

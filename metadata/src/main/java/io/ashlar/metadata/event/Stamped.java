@@ -10,10 +10,8 @@ import io.ashlar.metadata.model.Feature;
  * @param renumbered whether new objects get the next free ids at the time when the event is
  *     applied; if false, the event is applied only if no ids were allocated since the leader built
  *     it
- * @param groupLevel a feature level that all metadata peers have reported, or 0. Once it is in the
- *     log, later leaders can use that level while a peer is down
  */
-public record Stamped(Event event, long atMillis, boolean renumbered, int groupLevel) {
+public record Stamped(Event event, long atMillis, boolean renumbered) {
 
     // These constants are released. New code uses Feature.
 
@@ -29,7 +27,7 @@ public record Stamped(Event event, long atMillis, boolean renumbered, int groupL
     /** Returns the feature level that a metadata peer needs to apply this event. */
     public int level() {
         return Math.max(
-                Math.max(event.level(), groupLevel),
+                event.level(),
                 renumbered
                         ? Feature.RENUMBERING.peerLevel()
                         : atMillis > 0 ? Feature.TIMESTAMPS.peerLevel() : 0);
@@ -47,16 +45,11 @@ public record Stamped(Event event, long atMillis, boolean renumbered, int groupL
     public static Stamped proposed(Event event, long atMillis, boolean late, boolean known) {
         boolean says =
                 event.level() > Feature.ORIGINAL.peerLevel() && event.numberedFrom().isPresent();
-        return new Stamped(event, atMillis, known && (late || says), 0);
-    }
-
-    /** Returns a copy that records this level of the group. */
-    public Stamped withGroupLevel(int level) {
-        return new Stamped(event, atMillis, renumbered, level);
+        return new Stamped(event, atMillis, known && (late || says));
     }
 
     /** Creates an event that is not renumbered. */
     public Stamped(Event event, long atMillis) {
-        this(event, atMillis, false, 0);
+        this(event, atMillis, false);
     }
 }

@@ -69,6 +69,14 @@ public final class Store implements AutoCloseable {
         return new Store(database);
     }
 
+    /** Makes the releases that do not know this format refuse the tables. */
+    static void raiseFormat(Bytes bytes, int format) {
+        if (format > FIRST_FORMAT
+                && format > bytes.get(Database.DEFAULT, FORMAT_KEY).map(Keys::number).orElse(0L)) {
+            bytes.put(Database.DEFAULT, FORMAT_KEY, Keys.number(format));
+        }
+    }
+
     private static void checkFormat(Database database, Path directory) {
         try (BatchBytes batch = new BatchBytes(database)) {
             Optional<byte[]> found = batch.get(Database.DEFAULT, FORMAT_KEY);

@@ -76,14 +76,7 @@ record StoredTable<K, V>(Column<K, V> column, Bytes bytes, Optional<DecodedRows<
 
     @Override
     public void put(K key, V row) {
-        long format = column.format(row);
-        if (format > Store.FIRST_FORMAT
-                && format
-                        > bytes.get(Database.DEFAULT, Store.FORMAT_KEY)
-                                .map(Keys::number)
-                                .orElse(0L)) {
-            bytes.put(Database.DEFAULT, Store.FORMAT_KEY, Keys.number(format));
-        }
+        Store.raiseFormat(bytes, column.format(row));
         bytes.put(column.number(), column.keyBytes(key), column.rowBytes(row));
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -14,6 +15,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Tally;
 import io.ashlar.metadata.table.DeclaredTables;
 import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.StorageFormat;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.TableSpec;
 import java.util.Set;
@@ -93,6 +95,10 @@ final class StoredTables extends DeclaredTables {
 
     @Override
     public void putTally(Tally tally) {
+        // A leader trusts this level, so no older peer may continue from these tables.
+        if (tally.level() >= Feature.SINGLE_COPY.peerLevel()) {
+            Store.raiseFormat(bytes, StorageFormat.SAFE_DEFAULTS.number());
+        }
         bytes.put(
                 Database.DEFAULT,
                 TALLY,
@@ -110,6 +116,9 @@ final class StoredTables extends DeclaredTables {
 
     @Override
     public void putCluster(ClusterRow row) {
+        if (row.rebuilt()) {
+            Store.raiseFormat(bytes, StorageFormat.SAFE_DEFAULTS.number());
+        }
         bytes.put(Database.DEFAULT, CLUSTER, RowMessages.toBytes(ClusterRow.class, row));
     }
 }

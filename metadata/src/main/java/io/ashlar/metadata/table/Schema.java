@@ -109,7 +109,10 @@ public final class Schema {
                     "mirrors",
                     KeyFormat.EXTENT,
                     message(ExtentRow.class),
-                    _ -> StorageFormat.ORIGINAL,
+                    row ->
+                            row.losses().told().isEmpty()
+                                    ? StorageFormat.ORIGINAL
+                                    : StorageFormat.SAFE_DEFAULTS,
                     TablesView::extents);
 
     /** See {@link TablesView#locations()}. */
@@ -274,7 +277,10 @@ public final class Schema {
                     "backups",
                     KeyFormat.VOLUME,
                     message(BackupRow.class),
-                    _ -> StorageFormat.ORIGINAL,
+                    row ->
+                            row.otherStores().isEmpty()
+                                    ? StorageFormat.ORIGINAL
+                                    : StorageFormat.SAFE_DEFAULTS,
                     TablesView::backups);
 
     /** See {@link TablesView#formerNames()}. */
@@ -292,12 +298,7 @@ public final class Schema {
                     "tokens",
                     KeyFormat.NUMBER,
                     message(TokenRow.class),
-                    row ->
-                            row.role() == Role.REPLICATION
-                                    ? StorageFormat.REPLICATION
-                                    : row.storage().isPresent()
-                                            ? StorageFormat.STORAGE_QUOTAS
-                                            : StorageFormat.NVME_AND_API,
+                    Schema::formatOfToken,
                     TablesView::tokens);
 
     /** See {@link TablesView#prefixUsage()}. */
@@ -652,7 +653,8 @@ public final class Schema {
                     "deletion_settings",
                     KeyFormat.TEXT,
                     message(DeletionSettings.class),
-                    StorageFormat.DELETION);
+                    row -> row.explicit() ? StorageFormat.SAFE_DEFAULTS : StorageFormat.DELETION,
+                    _ -> new AbsentTable<>());
 
     /** Has one row, if the cluster uses the built-in authority. */
     public static final TableSpec<String, MachineList> MACHINES =
@@ -720,6 +722,18 @@ public final class Schema {
                         && row.policy().limits().equals(VolumeLimits.NONE)
                         && row.policy().key().isEmpty();
         return plain ? StorageFormat.ORIGINAL : StorageFormat.SNAPSHOTS;
+    }
+
+    private static StorageFormat formatOfToken(TokenRow row) {
+        if (row.periodMillis() > 0) {
+            return StorageFormat.SAFE_DEFAULTS;
+        }
+        if (row.role() == Role.REPLICATION) {
+            return StorageFormat.REPLICATION;
+        }
+        return row.storage().isPresent()
+                ? StorageFormat.STORAGE_QUOTAS
+                : StorageFormat.NVME_AND_API;
     }
 
     private static EndedSnapshot readEnded(Layout.Reader in) {

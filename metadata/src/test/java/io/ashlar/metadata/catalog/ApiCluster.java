@@ -40,7 +40,7 @@ final class ApiCluster extends CatalogFixture {
     }
 
     boolean applies(Event event) {
-        return Chronicle.apply(tables, new Stamped(event, now, true, 0)) instanceof Outcome.Applied;
+        return Chronicle.apply(tables, new Stamped(event, now, true)) instanceof Outcome.Applied;
     }
 
     static Command.CreateToken newToken(String name, Role role, String prefix, Quota quota) {

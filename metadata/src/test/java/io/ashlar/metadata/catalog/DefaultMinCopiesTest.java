@@ -83,6 +83,27 @@ class DefaultMinCopiesTest extends CatalogFixture {
         eventOf(Planner.plan(tables, mixed, acquireLease(db.id(), 1)));
     }
 
+    private Plan planWithPeers(Command command, int second, int third) {
+        Map<String, Integer> levels = Map.of("a@a:1", 17, "b@b:1", second, "c@c:1", third);
+        return Planner.plan(tables, Cluster.group(Cluster.able(tables), levels), command);
+    }
+
+    @Test
+    void waitingWritesCanBeReleasedWhileAPeerHasNotReported() {
+        for (Command lower :
+                List.of(
+                        new Command.ConfigureVolume(db.id(), DEFAULT, SINGLE),
+                        new Command.ChangeSettings("db", Map.of("minCopies", "1")))) {
+            assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(planWithPeers(lower, 17, 1))));
+            List.of(2, 3, 4).forEach(this::expire);
+
+            eventOf(planWithPeers(lower, 17, 1));
+            assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(planWithPeers(lower, 17, 16))));
+            assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(planWithPeers(lower, 1, 1))));
+            List.of(2, 3, 4).forEach(this::revive);
+        }
+    }
+
     private static VolumePolicy restored(Map<String, String> saved) {
         return VolumeSettings.parseSaved(saved).applyTo(DEFAULT);
     }

@@ -179,7 +179,7 @@ class JobLawsTest {
                 (event instanceof Event.JobEnded e && !isCurrent(e.job(), e.epoch()))
                         || (event instanceof Event.BackupRecorded b
                                 && !isCurrent(b.job(), b.epoch()));
-        Outcome outcome = Chronicle.apply(tables, new Stamped(event, now, random.nextBoolean(), 0));
+        Outcome outcome = Chronicle.apply(tables, new Stamped(event, now, random.nextBoolean()));
         if (deposed || outcome instanceof Outcome.Stale) {
             assertEquals(before, exportRows(tables), event.toString());
             fenced += deposed ? 1 : 0;

@@ -303,7 +303,7 @@ class LawsTest {
             for (Event event : planned) {
                 boolean free = event instanceof Event.VolumeCreated e && isFree(tables, e);
                 boolean late = !Renumbering.fit(event, tables.cluster().next()).equals(event);
-                Stamped stamped = new Stamped(event, 0, true, 0);
+                Stamped stamped = new Stamped(event, 0, true);
                 Outcome outcome = Chronicle.apply(tables, stamped);
                 assertEquals(outcome, Chronicle.apply(replayed, stamped));
                 boolean applied = outcome instanceof Outcome.Applied;

@@ -39,7 +39,7 @@ class ProblemsTest extends CatalogFixture {
         assertEquals(List.of(new VolumeHealth(3, 1)), health());
         assertEquals(1, status().volumesDegraded());
         assertEquals(
-                "writes to volume 'db' wait: it has 1 of the 2 in-sync copies that it requires; bring back its other mirrors, or accept the risk with 'ashlar volume set db --min-copies 1'",
+                "writes to volume 'db' wait: it has 1 of the 2 in-sync copies that it requires; bring back its other mirrors, or accept the risk with 'ashlar volume set db --min-copies 1' (command line of 0.4.0 or later)",
                 status().problems().getFirst().message());
         Problem problem = status().problems().get(1);
         assertEquals(Problem.DEGRADED, problem.kind());

@@ -37,7 +37,7 @@ class RewriteLawsTest {
             drawn.planWithRewrites().ifPresent(planned::add);
             if (planned.size() > drawn.upTo(4)) {
                 Event event = planned.remove(drawn.upTo(planned.size()));
-                if (Chronicle.apply(tables, new Stamped(event, 0, true, 0))
+                if (Chronicle.apply(tables, new Stamped(event, 0, true))
                         instanceof Outcome.Applied) {
                     follow(event);
                 }

@@ -92,7 +92,7 @@ class SelectorLawsTest {
 
     private void apply(Event event) {
         Map<Long, ScheduleSettings> before = schedules(_ -> true);
-        if (Chronicle.apply(tables, new Stamped(event, cluster.now, true, 0))
+        if (Chronicle.apply(tables, new Stamped(event, cluster.now, true))
                 instanceof Outcome.Applied(Answer answer)) {
             if (answer instanceof Answer.Jobs jobs) {
                 own.add(jobs.jobs().getFirst().id());

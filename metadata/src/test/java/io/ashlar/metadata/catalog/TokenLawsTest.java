@@ -46,7 +46,7 @@ class TokenLawsTest {
             long now = 1000L * i;
             drawn.planWithTokens(now).ifPresent(planned::add);
             if (planned.size() > drawn.upTo(8)) {
-                log.add(new Stamped(planned.remove(drawn.upTo(planned.size())), now, true, 0));
+                log.add(new Stamped(planned.remove(drawn.upTo(planned.size())), now, true));
                 stale += applies(log.getLast(), drawn) ? 0 : 1;
                 checkUsage(drawn);
                 checkNames();

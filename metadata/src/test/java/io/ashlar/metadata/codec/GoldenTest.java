@@ -25,6 +25,7 @@ import io.ashlar.metadata.catalog.Plan;
 import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TableRow;
@@ -86,7 +87,7 @@ class GoldenTest {
     void whatTheLogHasBesidesAnEventComesBack() {
         for (Event event : Samples.events()) {
             for (boolean renumbered : new boolean[] {false, true}) {
-                Stamped stamped = new Stamped(event, 1_795_000_000_000L, renumbered, 0);
+                Stamped stamped = new Stamped(event, 1_795_000_000_000L, renumbered);
                 byte[] bytes = EventCodec.toBytes(stamped);
                 assertEquals(List.of(stamped), BatchCodec.events(ByteBuffer.wrap(bytes)));
             }
@@ -215,6 +216,26 @@ class GoldenTest {
             Event event = assertInstanceOf(Plan.Proposed.class, plan).event();
             assertEquals(
                     !policy.equals(plain), Stamped.proposed(event, 1, false, true).renumbered());
+        }
+    }
+
+    /** Release 0.3.0 would ignore the new fields of the events that it knows, and then diverge. */
+    @Test
+    void anEntryOfLevel17IsAKindOfItsOwn() {
+        Event event =
+                new Event.DeletionConfigured(
+                        new DeletionSettings(Optional.empty(), false, /* explicit= */ true));
+        String bare = HexFormat.of().formatHex(EventCodec.toBytes(event));
+        assertEquals(
+                "a00601a26a%02x%s".formatted(bare.length() / 2, bare),
+                HexFormat.of().formatHex(EventCodec.toBytes(new Stamped(event, 1))));
+
+        for (Event sample : Samples.events()) {
+            for (boolean renumbered : new boolean[] {false, true}) {
+                assertEquals(
+                        sample.level() >= 17,
+                        EventCodec.encodeStamped(new Stamped(sample, 1, renumbered)).hasLevel17());
+            }
         }
     }
 

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.catalog.Chronicle;
@@ -22,11 +24,22 @@ import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.ClusterRow;
+import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.LossHistory;
+import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.Schema;
+import io.ashlar.metadata.table.Tables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -36,6 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -259,6 +273,79 @@ class StoreTest {
         assertEquals(4, format(directory.resolve("checkpoint")));
     }
 
+    /** Release 0.3.0 would drop the fields, or stay in a group whose leader trusts the level. */
+    @Test
+    void whatNeedsLevel17RaisesTheFormat(@TempDir Path directory) {
+        VolumeId volume = new VolumeId(1);
+        ExtentRow extent = ExtentRow.born(new ExtentId(1), volume, 0, List.of(new MirrorId(1)));
+        List<BackupRow.InStore> other = List.of(new BackupRow.InStore(new SnapshotId(2), 3, "b"));
+        List<Consumer<Tables>> changes =
+                List.of(
+                        t -> t.putTally(t.tally().withLevel(17)),
+                        t ->
+                                t.putCluster(
+                                        new ClusterRow(
+                                                Optional.empty(),
+                                                t.cluster().next(),
+                                                ClusterSettings.DEFAULT,
+                                                0,
+                                                t.cluster().spared(),
+                                                true,
+                                                0,
+                                                true)),
+                        t ->
+                                t.extents()
+                                        .put(
+                                                extent.id(),
+                                                extent.withLosses(
+                                                        LossHistory.NONE.withTold(List.of(4L)))),
+                        t ->
+                                t.backups()
+                                        .put(
+                                                volume,
+                                                new BackupRow(
+                                                        volume,
+                                                        new SnapshotId(4),
+                                                        5,
+                                                        "a",
+                                                        "db",
+                                                        other)),
+                        t ->
+                                t.tokens()
+                                        .put(
+                                                1L,
+                                                new TokenRow(
+                                                                1,
+                                                                "t",
+                                                                "00",
+                                                                Role.REPLICATION,
+                                                                "",
+                                                                Quota.NONE,
+                                                                1,
+                                                                2)
+                                                        .renewedAt(3)),
+                        t ->
+                                t.table(Schema.DELETION_SETTINGS)
+                                        .put(
+                                                DeletionSettings.KEY,
+                                                new DeletionSettings(
+                                                        Optional.empty(), false, true)));
+        for (int i = 0; i < changes.size(); i++) {
+            Consumer<Tables> change = changes.get(i);
+            Path checkpoint = directory.resolve("checkpoint" + i);
+            try (Store store = Store.open(directory.resolve("tables" + i))) {
+                store.apply(
+                        new Applied(1, 1),
+                        tables -> {
+                            change.accept(tables);
+                            return true;
+                        });
+                store.checkpoint(checkpoint);
+            }
+            assertEquals(13, format(checkpoint), "change " + i);
+        }
+    }
+
     private static long format(Path directory) {
         try (Database database = Database.open(directory);
                 SnapshotBytes bytes = new SnapshotBytes(database)) {
@@ -328,7 +415,7 @@ class StoreTest {
     void holdsTheReplayOfTheEventsHoweverTheyAreBatched(long seed, @TempDir Path directory) {
         List<Stamped> log =
                 Drawn.run(new MemoryTables(), seed, 2000).stream()
-                        .map(event -> new Stamped(event, 1, true, 0))
+                        .map(event -> new Stamped(event, 1, true))
                         .toList();
         MemoryTables memory = new MemoryTables();
         memory.putTally(memory.tally().withLevel(Stamped.BATCHED));

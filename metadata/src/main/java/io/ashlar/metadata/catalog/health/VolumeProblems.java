@@ -61,7 +61,7 @@ final class VolumeProblems {
         int copies = health.of(volume).usable();
         return ProblemKind.WRITES_WAIT.of(
                 volume.name(),
-                "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with %s"
+                "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with %s (command line of 0.4.0 or later)"
                         .formatted(
                                 volume.name(),
                                 copies,

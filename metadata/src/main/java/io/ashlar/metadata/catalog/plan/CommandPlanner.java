@@ -43,7 +43,7 @@ public final class CommandPlanner {
             return;
         }
         List<String> behind = leader.peersBelow(event.level());
-        if (!behind.isEmpty()) {
+        if (!behind.isEmpty() && !PolicyPlans.mayLeaveBehind(tables, leader, event, behind)) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
                     "this operation needs all metadata peers to run this version; these are older or have not reported their version: %s"

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -7,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -20,6 +22,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -78,6 +81,29 @@ final class PolicyPlans {
             }
         }
         return new Proposed(new Event.VolumeConfigured(row.id(), row.policy(), c.next()));
+    }
+
+    /**
+     * Whether an event may be written although these peers have not reported its feature level.
+     * Accepting a single copy ends an outage, so it cannot wait for a minority that is down. If
+     * such a peer is older, it halts at the event until it is upgraded.
+     */
+    static boolean mayLeaveBehind(
+            TablesView tables, LeaderView leader, Event event, List<String> behind) {
+        Event change =
+                event.unwrapped() instanceof Event.VolumeSettingsChanged all
+                        ? all.policy()
+                        : event.unwrapped();
+        if (!(change instanceof Event.VolumeConfigured e)
+                || !e.next().allowsSingleCopy()
+                || 2 * behind.size() >= leader.peers().size()
+                || !behind.equals(leader.peersBelow(Feature.ORIGINAL.peerLevel() + 1))) {
+            return false;
+        }
+        Set<DeviceId> missing = new Availability(tables, leader).missing();
+        return tables.volumes().require(e.volume()).extents().stream()
+                .anyMatch(id ->
+                        Availability.writesWait(tables, tables.extents().require(id), missing));
     }
 
     /** Refuses a policy if a mirror that it rejects has no device to move to. */

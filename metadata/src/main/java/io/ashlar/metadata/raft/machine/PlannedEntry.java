@@ -52,8 +52,6 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         int written = tables.tally().level();
         IntPredicate known = level -> written >= level || group.knows(level);
         long at = known.test(Feature.TIMESTAMPS.peerLevel()) ? millis : 0;
-        // Recorded in advance, because a command that ends an outage cannot wait for a lost peer.
-        int groupLevel = written < Event.LEVEL && group.knows(Event.LEVEL) ? Event.LEVEL : 0;
         // A batched entry rules out a downgrade, because earlier versions halt at it. So lease
         // commands alone are not batched until the log already has entries of a recent feature
         // level.
@@ -71,11 +69,10 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
                     plans.add(Optional.of(proposal));
                     events.add(
                             Stamped.proposed(
-                                            event,
-                                            at,
-                                            proposal.late(),
-                                            known.test(Feature.RENUMBERING.peerLevel()))
-                                    .withGroupLevel(groupLevel));
+                                    event,
+                                    at,
+                                    proposal.late(),
+                                    known.test(Feature.RENUMBERING.peerLevel())));
                     budget -= weight(tables, event.unwrapped());
                 }
                 case Plan.Answered _ -> plans.add(Optional.empty());

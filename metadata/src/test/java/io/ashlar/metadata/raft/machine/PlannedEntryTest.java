@@ -18,9 +18,9 @@ import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.table.Tables;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,15 +84,9 @@ class PlannedEntryTest {
     }
 
     @Test
-    void theMinimumOfCopiesCanBeLoweredWhileAPeerIsDown() {
-        Command lower = new Command.ChangeSettings("a", Map.of("minCopies", "1"));
-        applied(plan(Event.LEVEL - 1, create("a")));
-        assertEquals(List.of(), plan(1, lower).events());
-
-        Stamped ordinary = plan(Event.LEVEL, create("b")).events().getFirst();
-        Chronicle.apply(tables, BatchCodec.events(ByteBuffer.wrap(EventCodec.toBytes(ordinary))));
-
-        assertEquals(List.of(true), applied(plan(1, lower)));
+    void ordinaryEntriesOfAnUpgradedGroupAllowADowngrade() {
+        applied(plan(Event.LEVEL, create("a"), create("b")));
+        assertEquals(Feature.BATCHES.peerLevel(), tables.tally().level());
     }
 
     @Test
