@@ -2,8 +2,11 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -42,14 +45,19 @@ public record BackupRow(
                 .toList();
     }
 
-    /** Returns a copy that also has the backups of an earlier row in other stores. */
-    public BackupRow after(Optional<BackupRow> earlier) {
+    /** Merges this backup with the recorded row, keeping the latest snapshot in each store. */
+    public BackupRow after(Optional<BackupRow> recorded) {
+        BackupRow newest =
+                recorded.filter(row -> row.snapshot.compareTo(snapshot) > 0).orElse(this);
+        Set<String> stores = new HashSet<>(Set.of(newest.store));
         List<InStore> others =
-                earlier.stream()
+                Stream.concat(Stream.of(this), recorded.stream())
                         .flatMap(row -> row.inEachStore().stream())
-                        .filter(row -> !row.store.equals(store))
+                        .sorted(Comparator.comparing(InStore::snapshot).reversed())
+                        .filter(row -> stores.add(row.store))
                         .limit(MAX_OTHER_STORES)
                         .toList();
-        return new BackupRow(volume, snapshot, atMillis, store, name, others);
+        return new BackupRow(
+                volume, newest.snapshot, newest.atMillis, newest.store, newest.name, others);
     }
 }

@@ -480,4 +480,20 @@ class JobsTest extends CatalogFixture {
                     ((Event.BackupRecorded) event).backup().otherStores());
         }
     }
+
+    @Test
+    void aBackupIsRecordedAlthoughAnotherStoreHasALaterOne() {
+        VolumeId volume = new VolumeId(1);
+        BackupRow slow = new BackupRow(volume, new SnapshotId(1), now, "/slow", "a", List.of());
+        BackupRow fast = new BackupRow(volume, new SnapshotId(2), now, "/fast", "b", List.of());
+        tables.backups().put(volume, fast);
+
+        done(new Command.RecordBackup(slow, 0, 0));
+
+        assertEquals(
+                List.of(
+                        new BackupRow(
+                                volume, fast.snapshot(), now, "/fast", "b", slow.inEachStore())),
+                tables.backups().rows());
+    }
 }

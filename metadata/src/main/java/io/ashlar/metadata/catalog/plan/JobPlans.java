@@ -234,8 +234,7 @@ final class JobPlans {
     static Decision record(TablesView tables, LeaderView leader, Command.RecordBackup c) {
         int level = Feature.BACKUPS_BY_STORE.peerLevel();
         boolean byStore = tables.tally().level() >= level || leader.peersBelow(level).isEmpty();
-        BackupRow backup =
-                c.backup().after(tables.backups().get(c.backup().volume()).filter(_ -> byStore));
+        BackupRow backup = c.backup();
         if (c.job() != 0) {
             checkRunning(tables, c.job(), c.epoch());
         }
@@ -247,9 +246,13 @@ final class JobPlans {
         if (backup.snapshot().value() >= tables.cluster().next().nextVolume()) {
             throw Refusal.invalid("there never was a snapshot with id " + backup.snapshot());
         }
-        return c.job() == 0 && !JobRule.isNewest(tables, backup)
+        BackupRow merged = backup.after(tables.backups().get(backup.volume()).filter(_ -> byStore));
+        boolean counts =
+                JobRule.isNewest(tables, backup)
+                        || merged.otherStores().containsAll(backup.inEachStore());
+        return c.job() == 0 && !counts
                 ? DONE
-                : new Proposed(new Event.BackupRecorded(backup, c.job(), c.epoch()));
+                : new Proposed(new Event.BackupRecorded(merged, c.job(), c.epoch()));
     }
 
     static Decision register(TablesView tables, Command.RegisterRunner c) {
