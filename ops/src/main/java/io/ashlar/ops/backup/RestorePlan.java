@@ -176,11 +176,7 @@ public final class RestorePlan {
     private Root choose(List<Root> history) {
         List<Root> scheduled =
                 history.reversed().stream().takeWhile(Root::hasGroupSchedule).toList();
-        Optional<Root> complete =
-                scheduled.stream()
-                        .filter(root ->
-                                group(root).size() >= Math.max(2, root.extension().groupSize()))
-                        .findFirst();
+        Optional<Root> complete = scheduled.stream().filter(this::isOfCompleteRun).findFirst();
         if (complete.isEmpty()
                 && scheduled.stream().anyMatch(root -> root.extension().groupSize() > 1)) {
             throw new StorageException(
@@ -189,6 +185,12 @@ public final class RestorePlan {
                             .formatted(name(history.getLast())));
         }
         return complete.orElse(history.getLast());
+    }
+
+    /** A schedule of one volume counts too, because the volume's group may use another store. */
+    private boolean isOfCompleteRun(Root root) {
+        int size = root.extension().groupSize();
+        return size == 1 ? root.schedule().isPresent() : group(root).size() >= Math.max(2, size);
     }
 
     private List<Root> group(Root root) {

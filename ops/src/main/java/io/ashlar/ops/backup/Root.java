@@ -132,7 +132,7 @@ record Root(Backup backup, Extension extension) {
                 saved.filter(SavedVolume::usedByHosts).isPresent());
     }
 
-    /** Whether the volume was in a backup schedule with other volumes. */
+    /** Whether the volume was in a backup schedule with other volumes, to any store. */
     boolean hasGroupSchedule() {
         return extension.volume != null
                 && extension.volume.schedules().stream()

@@ -45,6 +45,9 @@ class RestorePlanTest {
             ModelVolume.Snapshot snapshot = volume.write(0, 0, 1).snapshot(time, groupSize);
             snapshot.settings =
                     Optional.of(new SavedVolume(0, Map.of(), identity, false, schedules));
+            if (name.equals("manual")) {
+                snapshot.schedule = Optional.empty();
+            }
             model.backups().create(snapshot, name, false, _ -> {});
         }
     }
@@ -74,6 +77,14 @@ class RestorePlanTest {
         backUp("manual", 0, log);
 
         assertEquals(List.of("both", "both"), chosen("data", "log"));
+    }
+
+    @Test
+    void aVolumesOwnScheduleCountsAlthoughItHasAGroupInAnotherStore() {
+        backUp("both", 2, data, log);
+        backUp("own", 1, data, log);
+
+        assertEquals(List.of("own", "own"), chosen("data", "log"));
     }
 
     @Test
