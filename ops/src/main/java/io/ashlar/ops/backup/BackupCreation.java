@@ -145,8 +145,7 @@ final class BackupCreation {
                         checkpoints.write(describe(baseline, head, packs.map(head), packs, saved));
                     }
                 };
-        try (MapUpdate update =
-                new MapUpdate(store, source, map, baseline.unusable(), packs, listener)) {
+        try (MapUpdate update = new MapUpdate(store, source, map, baseline, packs, listener)) {
             baseline.changes(new ChangesByPart(map, baseline.unusable(), update::add));
             update.finish();
         }

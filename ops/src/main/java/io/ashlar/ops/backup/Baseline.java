@@ -17,6 +17,10 @@ import java.util.stream.Stream;
  * <p>If an earlier backup was interrupted, the data that it uploaded is reused, up to the offset
  * recorded in its checkpoint. For the rest of the volume, the new backup builds on the latest
  * usable complete backup, called the base. The checkpoint, the base or both may be absent.
+ *
+ * <p>The cluster does not record checkpoints, so one whose snapshot is gone may be from before a
+ * rollback. Its write positions then prove nothing, and its blocks are reused only after comparing
+ * them with the snapshot.
  */
 final class Baseline {
 
@@ -26,6 +30,9 @@ final class Baseline {
     private final int timeline;
     private final Optional<Start> base;
     private final Optional<Start> checkpoint;
+
+    /** The checkpoint, if its snapshot is known to precede this one. */
+    private final Optional<Start> trusted;
 
     /** The smallest size among the snapshot and the backups that it may build on. */
     private final long smallestSize;
@@ -75,6 +82,11 @@ final class Baseline {
                                         precedes(root) && (root.extension().full() || !full))
                                 .sorted(Comparator.comparingLong(Baseline::savedBytes).reversed())
                                 .toList());
+        this.trusted =
+                checkpoint.filter(start ->
+                        source.known()
+                                .map(cluster -> cluster.hasSnapshotOf(start.root.backup()))
+                                .orElse(true));
     }
 
     private static List<Root> inTimeline(List<Root> roots, int timeline) {
@@ -155,10 +167,10 @@ final class Baseline {
 
     /**
      * The number of the first part that comes from the base backup. Lower parts come from the
-     * checkpoint.
+     * trusted checkpoint.
      */
     private int firstBasePart() {
-        return (int) Math.ceilDiv(resumesAt(), Leaf.BYTES);
+        return trusted.isEmpty() ? 0 : (int) Math.ceilDiv(resumesAt(), Leaf.BYTES);
     }
 
     /**
@@ -167,8 +179,16 @@ final class Baseline {
      */
     BackupMap map() {
         BackupMap map = base.map(Start::map).orElseGet(BackupMap::new);
-        checkpoint.ifPresent(start -> map.replaceBelow(firstBasePart(), start.map));
+        trusted.ifPresent(start -> map.replaceBelow(firstBasePart(), start.map));
         return map;
+    }
+
+    /**
+     * The map of a checkpoint whose blocks must be compared before they are reused, or an empty
+     * one.
+     */
+    BackupMap unverified() {
+        return checkpoint.filter(_ -> trusted.isEmpty()).map(Start::map).orElseGet(BackupMap::new);
     }
 
     /** The missing or damaged packs of the base backup and of the checkpoint. */
@@ -183,7 +203,7 @@ final class Baseline {
         long size = source.snapshot().sizeBytes();
         long resumed = resumesAt();
         long rest = Math.min(size, firstBasePart() * Leaf.BYTES);
-        checkpoint.ifPresent(start -> {
+        trusted.ifPresent(start -> {
             source.changes(start.mark, start.root.backup().size(), run -> to.add(run, 0, resumed));
             // The checkpoint may end with an incomplete block, which may have been trimmed since.
             // Clear that block; it is read again below if it has data.

@@ -19,14 +19,18 @@ public record KnownBackups(
     boolean include(Root root) {
         long id = root.backup().snapshotId();
         long time = root.backup().atMillis();
-        // Releases before 0.4.0 recorded only the last backup of all stores.
-        boolean anyStore = root.extension().groupSize() == 0;
-        return snapshots.stream().anyMatch(row -> row.id().value() == id && row.atMillis() == time)
+        return hasSnapshotOf(root.backup())
                 || recorded.stream()
                         .anyMatch(row ->
                                 row.snapshot().value() == id
                                         ? row.atMillis() == time
-                                        : row.snapshot().value() > id
-                                                && (anyStore || row.store().equals(store)));
+                                        : row.snapshot().value() > id && row.store().equals(store));
+    }
+
+    boolean hasSnapshotOf(Backup backup) {
+        return snapshots.stream()
+                .anyMatch(row ->
+                        row.id().value() == backup.snapshotId()
+                                && row.atMillis() == backup.atMillis());
     }
 }

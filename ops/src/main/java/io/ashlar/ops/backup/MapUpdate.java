@@ -1,6 +1,7 @@
 package io.ashlar.ops.backup;
 
 import io.ashlar.common.block.Blocks;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -43,6 +44,7 @@ final class MapUpdate implements AutoCloseable {
     private final BackupSource source;
     private final BackupSource.Reader reader;
     private final BackupMap map;
+    private final BackupMap unverified;
     private final Set<String> unusable;
     private final PackLimit limit;
     private final NewPacks packs;
@@ -54,14 +56,15 @@ final class MapUpdate implements AutoCloseable {
             VolumeStore store,
             BackupSource source,
             BackupMap map,
-            Set<String> unusable,
+            Baseline baseline,
             NewPacks packs,
             Listener listener) {
         this.store = store;
         this.source = source;
         this.reader = source.open();
         this.map = map;
-        this.unusable = unusable;
+        this.unverified = baseline.unverified();
+        this.unusable = baseline.unusable();
         this.limit = PackLimit.of(map.parts().size());
         this.packs = packs;
         this.listener = listener;
@@ -75,7 +78,38 @@ final class MapUpdate implements AutoCloseable {
      */
     void add(ChangesByPart.Changes changes) {
         Optional<BackupMap.Part> before = Optional.ofNullable(map.parts().get(changes.part()));
-        leaves.add(() -> prepare(changes, before));
+        leaves.add(() -> reuseEqualBlocks(prepare(changes, before)));
+    }
+
+    /** Takes those of the blocks to upload that an interrupted backup has stored already. */
+    private Work reuseEqualBlocks(Work work) {
+        BackupMap.Part part = unverified.parts().get(work.part);
+        if (part == null || unusable.contains(part.place().pack())) {
+            return work;
+        }
+        Leaf stored = new Leaf();
+        stored.copy(store.leaf(part.place()), work.upload);
+        BitSet equal = new BitSet();
+        stored.byChunk()
+                .forEach((chunk, pieces) -> {
+                    if (!unusable.contains(chunk.pack())) {
+                        byte[] data = store.frame(chunk);
+                        pieces.forEach(piece ->
+                                compare(work.part, piece.getKey(), piece.getValue(), data, equal));
+                    }
+                });
+        work.leaf.copy(stored, equal);
+        work.upload.andNot(equal);
+        return work;
+    }
+
+    private void compare(int part, int first, Leaf.Piece piece, byte[] chunk, BitSet equal) {
+        ByteBuffer now = ByteBuffer.wrap(read(part, List.of(new Span(first, piece.count()))));
+        for (int i = 0; i < piece.count(); i++) {
+            ByteBuffer stored =
+                    ByteBuffer.wrap(chunk, (piece.index() + i) * Blocks.SIZE, Blocks.SIZE);
+            equal.set(first + i, stored.equals(now.slice(i * Blocks.SIZE, Blocks.SIZE)));
+        }
     }
 
     private Work prepare(ChangesByPart.Changes changes, Optional<BackupMap.Part> before) {

@@ -1,10 +1,15 @@
 package io.ashlar.ops.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.metadata.model.BackupRow;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +35,7 @@ class RollbackTest {
                                 .after(recorded));
     }
 
-    private Backup backUp(ModelVolume volume, String name) {
+    private ModelVolume.Snapshot snapshot(ModelVolume volume, String name) {
         ModelVolume.Snapshot snapshot = model.snapshot(name, volume, model.store.instant());
         snapshot.known =
                 Optional.of(
@@ -38,7 +43,30 @@ class RollbackTest {
                                 "/here",
                                 recorded.map(BackupRow::inEachStore).orElse(List.of()),
                                 List.of()));
-        Backup made = model.backups().create(snapshot, name, false, _ -> {});
+        return snapshot;
+    }
+
+    /** Leaves a checkpoint with all of the volume's data, but no backup. */
+    private void interruptBackup(ModelVolume volume) {
+        ObjectStore refusingRoots =
+                new ForwardingStore(model.store) {
+                    @Override
+                    public void write(String name, byte[] bytes) {
+                        if (name.contains("/backups/")) {
+                            throw new StorageException(ErrorCode.UNAVAILABLE, "the store fails");
+                        }
+                        super.write(name, bytes);
+                    }
+                };
+        assertThrows(
+                StorageException.class,
+                () ->
+                        model.backups(refusingRoots)
+                                .create(snapshot(volume, "cut"), "cut", false, _ -> {}));
+    }
+
+    private Backup backUp(ModelVolume volume, String name) {
+        Backup made = model.backups().create(snapshot(volume, name), name, false, _ -> {});
         record(made.snapshotId(), made.atMillis(), "/here");
         return made;
     }
@@ -74,5 +102,36 @@ class RollbackTest {
 
         assertTrue(backUp(model.volume.write(0, 0, 1), "second").sent() < full.sent() / 10);
         assertEquals(List.of(), model.warnings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anInterruptedBackupOfTheLostHistoryGivesOnlyItsEqualBlocks(boolean incremental) {
+        if (incremental) {
+            backUp(model.volume.write(0, 0, 10), "before");
+        }
+        ModelVolume image = model.volume.write(0, 5, 100).copy();
+        interruptBackup(model.volume.write(0, 7, 1).write(1, 0, 1));
+
+        image.write(0, 9, 1).write(2, 0, 1).snapshot(model.store.instant());
+        Backup after = backUp(image, "after");
+
+        model.assertRestores("after");
+        assertTrue(after.sent() < 10 * Blocks.SIZE, "sent " + after.sent());
+    }
+
+    @Test
+    void aBackupToAnotherStoreDoesNotVouchForALostOneOfAnEarlierRelease() {
+        ModelVolume image = model.volume.write(0, 0, 10).copy();
+        Backup lost = backUp(model.volume.write(1, 0, 1), "lost");
+        VolumeStore store = model.volumeStore();
+        new Root(lost, Root.Extension.NONE).write(store, store.root("lost"));
+
+        recorded = Optional.empty();
+        image.write(2, 0, 1).snapshot(model.store.instant());
+        backUpElsewhere(image);
+        backUp(image, "after");
+
+        model.assertRestores("after");
     }
 }
