@@ -346,7 +346,10 @@ public final class Indexes {
                         || !row.retiring().isEmpty()
                         || row.overridden()
                         || !row.rolledBack().isEmpty()
-                        || (row.index() == 0 && concernsCoordinator(volume)));
+                        || (row.index() == 0
+                                && (concernsCoordinator(volume)
+                                        || (volume.live()
+                                                && volume.policy().minCopiesDeferred()))));
     }
 
     private boolean concernsCoordinator(VolumeRow volume) {

@@ -5,10 +5,14 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeExtent;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -179,8 +183,25 @@ public final class Repairs {
 
         private void plan(ExtentId extent) {
             if (seen.add(extent)) {
-                repair.plan(tables.extents().require(extent)).ifPresent(due::add);
+                ExtentRow row = tables.extents().require(extent);
+                repair.plan(row).or(() -> endOfDeferral(row)).ifPresent(due::add);
             }
+        }
+
+        /**
+         * Puts a deferred minimum of copies into force. The volume's first extent stands for it.
+         */
+        private Optional<Command> endOfDeferral(ExtentRow row) {
+            VolumeRow volume = tables.volumes().require(row.volume());
+            VolumePolicy policy = volume.policy();
+            return row.index() == 0
+                            && policy.minCopiesDeferred()
+                            && volume.live()
+                            && Availability.hasSecondCopy(tables, volume)
+                    ? Optional.of(
+                            new Command.ConfigureVolume(
+                                    volume.id(), policy, policy.withMinCopiesDeferred(false)))
+                    : Optional.empty();
         }
     }
 

@@ -112,7 +112,8 @@ final class IdCodec {
                         .setBurstMillis(value.limits().burst().toMillis())
                         .setDeviceClass(deviceClass(value.deviceClass()))
                         .setStrictZones(value.strictZones())
-                        .setMinCopies(value.givenMinCopies());
+                        .setMinCopies(value.givenMinCopies())
+                        .setMinCopiesDeferred(value.minCopiesDeferred());
         value.key()
                 .ifPresent(key ->
                         p.setKey(
@@ -132,7 +133,8 @@ final class IdCodec {
                 p.hasKey() ? Optional.of(key(p.getKey())) : Optional.empty(),
                 deviceClass(p.getDeviceClass()),
                 p.getStrictZones(),
-                p.getMinCopies());
+                p.getMinCopies(),
+                p.getMinCopiesDeferred());
     }
 
     static String deviceClass(Optional<DeviceClass> value) {

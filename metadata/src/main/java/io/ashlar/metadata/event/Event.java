@@ -306,6 +306,9 @@ public sealed interface Event {
 
         @Override
         public int level() {
+            if (next.minCopiesDeferred()) {
+                return Feature.DEFERRED_MIN_COPIES.peerLevel();
+            }
             if (next.allowsSingleCopy()) {
                 return Feature.SINGLE_COPY.peerLevel();
             }

@@ -124,6 +124,8 @@ public enum Feature {
     LOSSES_BY_PUBLICATION(17, 0),
     /** A minimum of one copy for a volume with three or more mirrors. */
     SINGLE_COPY(17, 0),
+    /** A default minimum of copies that waits for the second copy of every extent. */
+    DEFERRED_MIN_COPIES(17, 0),
     /** Settings for deletion that give up the undelete period, or data for space. */
     EXPLICIT_DELETION(17, 0),
     /** Health that names the mirrors with bad blocks. */

@@ -17,6 +17,9 @@ import java.util.UUID;
  *     share a zone when no other is available
  * @param givenMinCopies the value of {@link #minCopies} that an operator has set, 1 to {@code
  *     mirrors}, or 0 for the default. With fewer than three mirrors 1 lowers nothing, and becomes 0
+ * @param minCopiesDeferred whether the default minimum of two copies is not in force yet, because
+ *     the number of mirrors was raised while an extent had one copy. Only the leader sets and
+ *     clears it, and no new volume has it
  */
 public record VolumePolicy(
         int mirrors,
@@ -25,7 +28,8 @@ public record VolumePolicy(
         Optional<WrappedKey> key,
         Optional<DeviceClass> deviceClass,
         boolean strictZones,
-        int givenMinCopies) {
+        int givenMinCopies,
+        boolean minCopiesDeferred) {
 
     /** The maximum number of mirrors of an extent. */
     public static final int MAX_MIRRORS = 8;
@@ -45,7 +49,7 @@ public record VolumePolicy(
 
     /** Creates a policy without placement rules, and with the default minimum of copies. */
     public VolumePolicy(int mirrors, int minInSync, VolumeLimits limits, Optional<WrappedKey> key) {
-        this(mirrors, minInSync, limits, key, Optional.empty(), false, 0);
+        this(mirrors, minInSync, limits, key, Optional.empty(), false, 0, false);
     }
 
     /**
@@ -53,6 +57,9 @@ public record VolumePolicy(
      * are in sync, writes wait.
      */
     public int minCopies() {
+        if (minCopiesDeferred) {
+            return 1;
+        }
         return givenMinCopies > 0 ? givenMinCopies : defaultMinCopies(mirrors);
     }
 
@@ -80,30 +87,80 @@ public record VolumePolicy(
                 key,
                 deviceClass,
                 strictZones,
-                Math.min(count, givenMinCopies));
+                Math.min(count, givenMinCopies),
+                minCopiesDeferred);
     }
 
     /** Returns a copy with these rate limits. */
     public VolumePolicy withLimits(VolumeLimits other) {
         return new VolumePolicy(
-                mirrors, minInSync, other, key, deviceClass, strictZones, givenMinCopies);
+                mirrors,
+                minInSync,
+                other,
+                key,
+                deviceClass,
+                strictZones,
+                givenMinCopies,
+                minCopiesDeferred);
     }
 
     /** Returns a copy that requires this device class. */
     public VolumePolicy withDeviceClass(Optional<DeviceClass> other) {
         return new VolumePolicy(
-                mirrors, minInSync, limits, key, other, strictZones, givenMinCopies);
+                mirrors,
+                minInSync,
+                limits,
+                key,
+                other,
+                strictZones,
+                givenMinCopies,
+                minCopiesDeferred);
     }
 
     /** Returns a copy with or without strict zones. */
     public VolumePolicy withStrictZones(boolean strict) {
         return new VolumePolicy(
-                mirrors, minInSync, limits, key, deviceClass, strict, givenMinCopies);
+                mirrors,
+                minInSync,
+                limits,
+                key,
+                deviceClass,
+                strict,
+                givenMinCopies,
+                minCopiesDeferred);
     }
 
     /** Returns a copy with this minimum number of copies; 0 for the default. */
     public VolumePolicy withMinCopies(int count) {
-        return new VolumePolicy(mirrors, minInSync, limits, key, deviceClass, strictZones, count);
+        return new VolumePolicy(
+                mirrors,
+                minInSync,
+                limits,
+                key,
+                deviceClass,
+                strictZones,
+                count,
+                minCopiesDeferred);
+    }
+
+    /** Returns a copy whose default minimum of copies is deferred, or in force. */
+    public VolumePolicy withMinCopiesDeferred(boolean deferred) {
+        return new VolumePolicy(
+                mirrors,
+                minInSync,
+                limits,
+                key,
+                deviceClass,
+                strictZones,
+                givenMinCopies,
+                deferred);
+    }
+
+    /** Whether the default minimum of copies exceeds the one that was in force before. */
+    public boolean raisesDefaultMinCopies(VolumePolicy before) {
+        return givenMinCopies == 0
+                && before.givenMinCopies == 0
+                && defaultMinCopies(mirrors) > before.minCopies();
     }
 
     /**
@@ -124,7 +181,14 @@ public record VolumePolicy(
     /** Returns a copy with this wrapped key. */
     public VolumePolicy withKey(Optional<WrappedKey> other) {
         return new VolumePolicy(
-                mirrors, minInSync, limits, other, deviceClass, strictZones, givenMinCopies);
+                mirrors,
+                minInSync,
+                limits,
+                other,
+                deviceClass,
+                strictZones,
+                givenMinCopies,
+                minCopiesDeferred);
     }
 
     /** Whether both policies use the same volume key, however it is wrapped, or both use none. */
@@ -153,5 +217,7 @@ public record VolumePolicy(
                             .formatted(mirrors, givenMinCopies));
         }
         givenMinCopies = storedMinCopies(mirrors, givenMinCopies);
+        minCopiesDeferred =
+                minCopiesDeferred && givenMinCopies == 0 && defaultMinCopies(mirrors) > 1;
     }
 }

@@ -152,7 +152,8 @@ public record VolumeSettings(Map<VolumeSetting, Object> values) {
                     current.key(),
                     DeviceClass.parseRequirement((String) all.get(DEVICE_CLASS)),
                     (boolean) all.get(STRICT_ZONES),
-                    (int) all.get(MIN_COPIES));
+                    (int) all.get(MIN_COPIES),
+                    /* minCopiesDeferred= */ false);
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }

@@ -703,7 +703,7 @@ public final class Schema {
      * names.
      */
     private static StorageFormat formatOfVolume(VolumeRow row) {
-        if (row.policy().allowsSingleCopy()) {
+        if (row.policy().allowsSingleCopy() || row.policy().minCopiesDeferred()) {
             return StorageFormat.SAFE_DEFAULTS;
         }
         if (RequiredAuthentication.isRecordedIn(row.publications())) {

@@ -8,8 +8,11 @@ import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -81,6 +84,75 @@ class DefaultMinCopiesTest extends CatalogFixture {
         }
         eventOf(Planner.plan(tables, mixed, createVolume("new", GIB, DEFAULT)));
         eventOf(Planner.plan(tables, mixed, acquireLease(db.id(), 1)));
+    }
+
+    private VolumeRow withOneMirror() {
+        VolumeRow volume = volumeAfter(createVolume("one", 2 * GIB, GIB, new VolumePolicy(1, 1)));
+        forceLease(volume.id(), 1);
+        return volume;
+    }
+
+    private static final Command RAISE = new Command.ChangeSettings("one", Map.of("mirrors", "3"));
+
+    private int minCopiesAfterRepairs() {
+        for (int pass = 0; pass < 4; pass++) {
+            new Repairs().due(tables, 0).forEach(this::accepted);
+        }
+        return volume("one").policy().minCopies();
+    }
+
+    @Test
+    void raisingTheMirrorsDefersTheDefaultUntilEveryExtentHasASecondCopy() {
+        VolumeRow one = withOneMirror();
+        accepted(RAISE);
+        for (ExtentId extent : one.extents()) {
+            assertEquals(1, minCopiesAfterRepairs());
+            assertEquals(List.of(), problemsOf("writes-wait"));
+            addMember(row(extent).mirrors().get(1));
+            if (extent.equals(one.extents().getFirst())) {
+                addMember(row(extent).mirrors().get(2));
+            }
+            forceLease(one.id(), 1);
+        }
+
+        assertEquals(2, minCopiesAfterRepairs());
+        assertEquals(DEFAULT, volume("one").policy());
+        assertTrue(volume("one").outgrown(), "the coordinator must hear of it");
+    }
+
+    @Test
+    void onlyTheLeaderDecidesOnADeferral() {
+        VolumeRow one = withOneMirror();
+        accepted(new Command.ConfigureVolume(one.id(), one.policy(), DEFAULT));
+        // A client of release 0.3.0 does not see the deferral.
+        VolumePolicy deferred =
+                volumeAfter(new Command.ConfigureVolume(one.id(), DEFAULT, DEFAULT.withMirrors(4)))
+                        .policy();
+        assertEquals(1, deferred.minCopies());
+
+        assertEquals(2, volumeAfter(createVolume("copy", GIB, deferred)).policy().minCopies());
+        assertEquals(2, restored(VolumeSettings.of(deferred).toSaved()).minCopies());
+        assertEquals(
+                2,
+                volumeAfter(new Command.ConfigureVolume(db.id(), DEFAULT, deferred))
+                        .policy()
+                        .minCopies());
+        assertEquals(
+                2,
+                volumeAfter(new Command.ChangeSettings("one", Map.of("minCopies", "2")))
+                        .policy()
+                        .minCopies());
+    }
+
+    @Test
+    void withAnOlderPeerTheMirrorsAreRaisedInTwoSteps() {
+        withOneMirror();
+        Answer answer = answerOf(planWithPeers(RAISE, 17, 16));
+        assertEquals(ErrorCode.WRONG_VERSION, refusal(answer));
+        assertTrue(answer.toString().contains("set --mirrors 2 first"), answer::toString);
+
+        minCopiesAfter("mirrors", 2);
+        eventOf(planWithPeers(new Command.ChangeSettings("db", Map.of("mirrors", "3")), 17, 16));
     }
 
     private Plan planWithPeers(Command command, int second, int third) {

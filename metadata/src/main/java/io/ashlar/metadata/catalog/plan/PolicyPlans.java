@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -41,16 +42,18 @@ final class PolicyPlans {
                         .filter(volume -> volume.recoverable() || Views.hasName(tables, volume))
                         .filter(_ -> c.next().withKey(c.expected().key()).equals(c.expected()))
                         .orElseGet(() -> VolumePlans.existing(tables, c.volume()));
-        if (row.policy().equals(c.next())) {
+        VolumePolicy next = withDeferral(tables, row, c.next());
+        if (row.policy().equals(next)) {
             return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));
         }
-        if (!row.policy().equals(c.expected())) {
+        if (!row.policy()
+                .equals(c.expected().withMinCopiesDeferred(row.policy().minCopiesDeferred()))) {
             throw Refusal.conflict(
                     "volume '"
                             + row.name()
                             + "' was changed meanwhile: check its settings, and try again");
         }
-        if (!c.next().sameKey(row.policy())) {
+        if (!next.sameKey(row.policy())) {
             throw Refusal.invalid(
                     "volume '%s' was created %s, which cannot be changed: copy it to another volume instead"
                             .formatted(
@@ -59,28 +62,52 @@ final class PolicyPlans {
                                             ? "with its own encryption key"
                                             : "without encryption"));
         }
-        if (!c.next().key().equals(row.policy().key())) {
+        if (!next.key().equals(row.policy().key())) {
             KeyHolders.checkRewrap(
                     tables,
                     leader.reports(),
                     row.policy().key().orElseThrow(),
-                    c.next().key().orElseThrow());
+                    next.key().orElseThrow());
         }
-        if (c.next().hasMirrorRules() && !c.next().sameMirrorRules(row.policy())) {
+        if (next.hasMirrorRules() && !next.sameMirrorRules(row.policy())) {
             checkServersSupportRules(tables, leader);
         }
         boolean stricter =
-                (c.next().strictZones() && !row.policy().strictZones())
-                        || (c.next().deviceClass().isPresent()
-                                && !c.next().deviceClass().equals(row.policy().deviceClass()));
-        if (stricter || c.next().mirrors() > row.policy().mirrors()) {
+                (next.strictZones() && !row.policy().strictZones())
+                        || (next.deviceClass().isPresent()
+                                && !next.deviceClass().equals(row.policy().deviceClass()));
+        if (stricter || next.mirrors() > row.policy().mirrors()) {
             Placement placement = Placement.over(tables, leader);
-            placement.checkServers(row.name(), c.next());
+            placement.checkServers(row.name(), next);
             if (stricter) {
-                checkMovesFit(tables, placement, row, c.next());
+                checkMovesFit(tables, placement, row, next);
             }
         }
-        return new Proposed(new Event.VolumeConfigured(row.id(), row.policy(), c.next()));
+        if (next.minCopiesDeferred() && !row.policy().minCopiesDeferred()) {
+            checkPeersCanDefer(tables, leader, row);
+        }
+        return new Proposed(new Event.VolumeConfigured(row.id(), row.policy(), next));
+    }
+
+    /**
+     * Defers the default minimum of copies while it would stop writes only because the number of
+     * mirrors was raised. A deleted volume can change only its key, so it stays deferred.
+     */
+    static VolumePolicy withDeferral(TablesView tables, VolumeRow row, VolumePolicy next) {
+        return next.withMinCopiesDeferred(
+                next.raisesDefaultMinCopies(row.policy())
+                        && (!row.live() || !Availability.hasSecondCopy(tables, row)));
+    }
+
+    private static void checkPeersCanDefer(TablesView tables, LeaderView leader, VolumeRow row) {
+        int level = Feature.DEFERRED_MIN_COPIES.peerLevel();
+        List<String> behind = leader.peersBelow(level);
+        if (tables.tally().level() < level && !behind.isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.WRONG_VERSION,
+                    "writes to volume '%s' would wait for its second copy, because these metadata peers are older or have not reported their version: %s. Upgrade them, or set --mirrors 2 first, and more when the volume is healthy"
+                            .formatted(row.name(), String.join(", ", behind)));
+        }
     }
 
     /**

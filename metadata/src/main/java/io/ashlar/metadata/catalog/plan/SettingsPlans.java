@@ -30,7 +30,9 @@ final class SettingsPlans {
         VolumeRow volume = Views.named(tables, c.volume());
         VolumeId id = volume.id();
         VolumeSettings given = parse(c.settings());
-        VolumePolicy policy = checked(() -> given.applyTo(volume.policy()));
+        VolumePolicy policy =
+                PolicyPlans.withDeferral(
+                        tables, volume, checked(() -> given.applyTo(volume.policy())));
         Map<String, String> labels =
                 !given.toLabels().isEmpty()
                                 && NamingPlans.label(tables, leader, labelChange(c))

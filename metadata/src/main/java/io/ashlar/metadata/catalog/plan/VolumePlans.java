@@ -183,7 +183,7 @@ final class VolumePlans {
                                 c.sizeBytes(),
                                 extentBytes,
                                 ids(next, count),
-                                c.policy(),
+                                c.policy().withMinCopiesDeferred(false),
                                 Lease.NEVER)
                         .withOrigin(origin)
                         .withBlockBytes(c.blockBytes())

@@ -85,6 +85,15 @@ public final class Availability {
                                 !missing.contains(tables.locations().require(mirror).device())));
     }
 
+    /** Whether every extent of a volume has in-sync mirrors online on two servers. */
+    public static boolean hasSecondCopy(TablesView tables, VolumeRow volume) {
+        return volume.extents().stream()
+                .map(id ->
+                        tables.extents().require(id).current().stream()
+                                .filter(mirror -> isOnline(tables, mirror)))
+                .allMatch(online -> copies(tables, online) > 1);
+    }
+
     /** Whether writes to an extent wait until another of its mirrors is in sync. */
     public static boolean writesWait(TablesView tables, ExtentRow extent, Set<DeviceId> missing) {
         VolumePolicy policy = tables.volumes().require(extent.volume()).policy();

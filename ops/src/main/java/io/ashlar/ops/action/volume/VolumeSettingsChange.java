@@ -48,6 +48,9 @@ public final class VolumeSettingsChange {
                         < Feature.SINGLE_COPY.peerLevel()) {
             throw singleCopyIgnored();
         }
+        if (wanted.has(VolumeSetting.MIRRORS) && metadata.mayIgnoreSettings()) {
+            checkLeaderCanDefer(metadata.volume(volume), wanted);
+        }
         VolumeView changed = change(wanted);
         // The client of an API token cannot ask for the level, and the leader may have changed.
         if (singleCopy && changed.volume().policy().minCopies() > 1) {
@@ -56,6 +59,22 @@ public final class VolumeSettingsChange {
         return wanted.in(Storage.POLICY).isEmpty()
                 ? changed
                 : CoordinatorRefresh.await(metadata, changed);
+    }
+
+    /**
+     * Under a leader of release 0.3.0, an upgraded coordinator would require two copies at once.
+     */
+    private void checkLeaderCanDefer(VolumeView view, VolumeSettings wanted) {
+        VolumePolicy now = view.volume().policy();
+        if (wanted.applyTo(now).raisesDefaultMinCopies(now)
+                && view.extents().stream().anyMatch(extent -> extent.current().size() < 2)
+                && metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).events()
+                        < Feature.DEFERRED_MIN_COPIES.peerLevel()) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION,
+                    "writes to volume '%s' would wait for its second copy, because the metadata group runs an older version: upgrade its peers, or set --mirrors 2 first, and more when the volume is healthy"
+                            .formatted(volume));
+        }
     }
 
     /** Uses a command that earlier versions know, if one is enough. */

@@ -169,7 +169,7 @@ public final class Volumes {
 
     private VolumeView compatible(VolumeView existing, CreateVolume wanted, VolumePolicy policy) {
         long size = existing.volume().sizeBytes();
-        VolumePolicy kept = existing.volume().policy();
+        VolumePolicy kept = existing.volume().policy().withMinCopiesDeferred(false);
         if (!Sizes.fit(wanted.range().orElse(ANY), size)
                 || !kept.equals(policy.withKey(kept.key()))
                 || (StorageClass.encrypted(wanted.parameters()) && kept.key().isEmpty())) {

@@ -2,6 +2,7 @@ package io.ashlar.ops.action.volume;
 
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.SnapshotName;
@@ -10,6 +11,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
@@ -67,6 +71,23 @@ class VolumeCreationTest {
                             Command.DeleteVolume.class),
                     refused(level, c -> c.create("db", 1 << 20, 0, TWO_COPIES)));
         }
+    }
+
+    @Test
+    void anOlderLeaderIsNotAskedToRaiseOneMirrorToThree() {
+        Answer single = new Answer.Volume(MemoryCluster.takingSnapshots().create("db", 1));
+        FaultyClient group = new FaultyClient();
+        group.on(Query.class)
+                .answer(query ->
+                        query instanceof Query.ShowFeatureLevel
+                                ? new Answer.Abilities(16)
+                                : single);
+        group.on(Command.class).answer(command -> fail("submitted " + command));
+        VolumeSettingsChange change = new VolumeSettingsChange(MetadataRequests.over(group), "db");
+
+        assertFails(
+                ErrorCode.WRONG_VERSION,
+                () -> change.run(VolumeSettings.NONE.with(VolumeSetting.MIRRORS, 3)));
     }
 
     @Test
