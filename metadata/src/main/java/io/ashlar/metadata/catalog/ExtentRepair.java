@@ -45,6 +45,7 @@ final class ExtentRepair {
     private final RepairSpace.Pass space;
     private final Set<DeviceId> leaving;
     private final Set<DeviceId> suspect;
+    private final Set<MirrorId> replaced;
     private final Predicate<ExtentRow> hopeless;
 
     /**
@@ -52,6 +53,8 @@ final class ExtentRepair {
      *
      * @param leaving the devices whose mirrors must be replaced
      * @param suspect those devices, and the ones that have been down for the short grace period
+     * @param replaced the mirrors that are down, and whose replacement this leader has seen in
+     *     progress. The planner updates the set
      * @param hopeless whether the unfinished move in a row cannot succeed
      */
     ExtentRepair(
@@ -59,11 +62,13 @@ final class ExtentRepair {
             RepairSpace.Pass space,
             Set<DeviceId> leaving,
             Set<DeviceId> suspect,
+            Set<MirrorId> replaced,
             Predicate<ExtentRow> hopeless) {
         this.tables = tables;
         this.space = space;
         this.leaving = leaving;
         this.suspect = suspect;
+        this.replaced = replaced;
         this.hopeless = hopeless;
     }
 
@@ -79,6 +84,7 @@ final class ExtentRepair {
     Optional<Command> plan(ExtentRow row) {
         VolumeRow volume = tables.volumes().require(row.volume());
         int wanted = volume.policy().mirrors();
+        trackReplacements(row, wanted);
         Optional<MirrorId> cancelled =
                 row.move().filter(move -> isCancelled(row, move)).map(MirrorMove::to);
         Optional<MirrorId> movedOut = cancelled.or(() -> row.move().map(MirrorMove::from));
@@ -143,6 +149,26 @@ final class ExtentRepair {
     }
 
     /**
+     * Continues the replacements that an earlier leader began, although this peer may not have seen
+     * the whole outage. Otherwise the old mirror would count as surplus, and be kept.
+     */
+    private void trackReplacements(ExtentRow row, int wanted) {
+        List<MirrorId> others =
+                row.mirrors().stream().filter(m -> !row.retiring().contains(m)).toList();
+        for (MirrorId mirror : row.mirrors()) {
+            if (others.contains(mirror)
+                    || others.size() != wanted
+                    || row.move().isPresent()
+                    || Availability.isOnline(tables, mirror)) {
+                replaced.remove(mirror);
+            } else if (others.stream()
+                    .anyMatch(m -> m.compareTo(mirror) > 0 && !row.inSync().contains(m))) {
+                replaced.add(mirror);
+            }
+        }
+    }
+
+    /**
      * Whether a surplus mirror may have the only readable copy of a block. A mirror is known not to
      * once it has been replaced by a full copy, or has retired as a member, which the coordinator
      * checks (hazard H39 in protocol.md). A drain or an override is the operator's consent to
@@ -198,6 +224,7 @@ final class ExtentRepair {
     private boolean mustLeave(ExtentRow row, MirrorId mirror) {
         DeviceId device = at(mirror).device();
         return leaving.contains(device)
+                || replaced.contains(mirror)
                 || space.cannotCatchUp(mirror)
                 || (suspect.contains(device)
                         && (row.retiring().contains(mirror)

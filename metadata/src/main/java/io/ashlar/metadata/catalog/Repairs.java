@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
@@ -57,6 +58,7 @@ public final class Repairs {
     private final Outages outages = new Outages();
     private final MoveWatch moves = new MoveWatch();
     private final RepairSpace space = new RepairSpace();
+    private final Set<MirrorId> replaced = new HashSet<>();
 
     /** The cursors for the next pass: in the unsettled index, and on each device. */
     private ExtentId next = FIRST;
@@ -69,6 +71,7 @@ public final class Repairs {
         nextOn.clear();
         moves.restart();
         space.restart();
+        replaced.clear();
     }
 
     /**
@@ -101,6 +104,7 @@ public final class Repairs {
         long grace = tables.cluster().settings().repairAfter().toNanos();
         outages.watch(tables, observed.cutOff(), now);
         space.forgetFinished(tables);
+        replaced.removeIf(mirror -> tables.locations().get(mirror).isEmpty());
         Set<DeviceId> suspect =
                 leaving(tables, now, tables.cluster().settings().urgentRepairAfter().toNanos());
         List<Map.Entry<ExtentId, VolumeId>> unsettled =
@@ -118,6 +122,7 @@ public final class Repairs {
                                 space.beginPass(tables, observed.view(), now),
                                 leaving(tables, now, grace),
                                 suspect,
+                                replaced,
                                 row -> moves.isHopeless(tables, observed.reports(), row, now)));
         nextOn.keySet().retainAll(suspect);
         int most = Math.max(2, MAX_EXTENTS_PER_PASS / Math.max(1, suspect.size()));

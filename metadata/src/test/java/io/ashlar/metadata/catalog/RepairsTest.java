@@ -127,6 +127,33 @@ class RepairsTest extends CatalogFixture {
         assertEquals(0, look(GRACE + 3));
     }
 
+    /** Returns a leader that has just started, while the replacement of a dead mirror is copied. */
+    private Repairs newLeaderDuringAReplacement() {
+        expire(2);
+        removeMember(B);
+        look(1);
+        assertEquals(1, look(GRACE + 1));
+        Repairs next = new Repairs();
+        assertEquals(List.of(), next.due(tables, GRACE + 2));
+        return next;
+    }
+
+    @Test
+    void aNewLeaderCompletesTheReplacementOfADeadMirror() {
+        Repairs next = newLeaderDuringAReplacement();
+        addMember(NEW);
+        next.due(tables, GRACE + 3).forEach(this::done);
+        assertEquals(List.of(A, NEW), current().mirrors());
+    }
+
+    @Test
+    void aNewLeaderKeepsAMirrorThatReturnsDuringItsReplacement() {
+        Repairs next = newLeaderDuringAReplacement();
+        revive(2);
+        next.due(tables, GRACE + 3).forEach(this::done);
+        assertEquals(List.of(), current().retiring());
+    }
+
     @Test
     void theNextLeaderHasCountedToo() {
         Repairs next = new Repairs();
