@@ -1,6 +1,7 @@
 package io.ashlar.metadata.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -11,7 +12,10 @@ import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -24,11 +28,21 @@ import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Plan;
 import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.ClusterRow;
+import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LossHistory;
+import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.RewriteProgress;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.io.IOException;
@@ -109,6 +123,96 @@ class GoldenTest {
         byte[] bytes = EventCodec.toBytes(event);
         assertTrue(HexFormat.of().formatHex(bytes).contains("3a0408021005"));
         assertEquals(event, EventCodec.fromBytes(ByteBuffer.wrap(bytes)));
+    }
+
+    private static <T> void checkRow(String hex, Class<T> type, T row) {
+        assertEquals(hex, HexFormat.of().formatHex(RowMessages.toBytes(type, row)));
+        assertEquals(row, RowMessages.fromBytes("golden", type, HexFormat.of().parseHex(hex)));
+    }
+
+    private static void checkEntry(String hex, Event event) {
+        Stamped entry = new Stamped(event, 1);
+        assertEquals(hex, HexFormat.of().formatHex(EventCodec.toBytes(entry)));
+        assertEquals(
+                List.of(entry), BatchCodec.events(ByteBuffer.wrap(HexFormat.of().parseHex(hex))));
+    }
+
+    @Test
+    void theFieldsOfLevel17KeepTheirBytes() {
+        VolumeId volume = new VolumeId(1);
+        ExtentId extent = new ExtentId(2);
+        VolumePolicy policy = new VolumePolicy(3, 1);
+        DeletionSettings explicit =
+                new DeletionSettings(Optional.empty(), false, /* explicit= */ true);
+        BackupRow backup =
+                new BackupRow(
+                        volume,
+                        new SnapshotId(4),
+                        5,
+                        "a",
+                        "db",
+                        List.of(new BackupRow.InStore(new SnapshotId(2), 3, "b")));
+        DeletedVolume.Saved saved =
+                new DeletedVolume.Saved(
+                        List.of(), List.of(), List.of(), Optional.of(backup), Optional.empty());
+        assertAll(
+                () ->
+                        checkEntry(
+                                "a00601a26a13da021008011204080310011a06080310014801",
+                                new Event.VolumeConfigured(
+                                        volume, policy, policy.withMinCopies(1))),
+                () ->
+                        checkEntry(
+                                "a00601a26a13da021008011204080110011a06080310015001",
+                                new Event.VolumeConfigured(
+                                        volume,
+                                        new VolumePolicy(1, 1),
+                                        policy.withMinCopiesDeferred(true))),
+                () ->
+                        checkEntry(
+                                "a00601a26a10520e0a0c0802100318043a0408051006",
+                                new Event.MembersChanged(
+                                        List.of(new MemberEvent.LossTold(extent, 3, 4, 5, 6)))),
+                () ->
+                        checkEntry(
+                                "a00601a26a1b9a04180a160801100418052201612a0264623207080210031a0162",
+                                new Event.BackupRecorded(backup, 0, 0)),
+                () ->
+                        checkRow(
+                                "080210012201032a010330018a01020607",
+                                ExtentRow.class,
+                                ExtentRow.born(extent, volume, 0, List.of(new MirrorId(3)))
+                                        .withLosses(LossHistory.NONE.withTold(List.of(6L, 7L)))),
+                () -> checkRow("1801", DeletionSettings.class, explicit),
+                () ->
+                        checkRow(
+                                "0801100418052201612a0264623207080210031a0162",
+                                BackupRow.class,
+                                backup),
+                () ->
+                        checkRow(
+                                "080112026462180620074a160801100418052201612a0264623207080210031a0162",
+                                DeletedVolume.class,
+                                new DeletedVolume(volume, "db", 6, 7, false, saved)),
+                () ->
+                        checkRow(
+                                "08011201741a02303020033200380140064802",
+                                TokenRow.class,
+                                new TokenRow(1, "t", "00", Role.REPLICATION, "", Quota.NONE, 1, 3)
+                                        .renewedAt(4)),
+                () ->
+                        checkRow(
+                                "100118012001d80a01",
+                                ClusterRow.class,
+                                new ClusterRow(
+                                        Optional.empty(),
+                                        ClusterRow.UNFORMED.next(),
+                                        ClusterSettings.DEFAULT,
+                                        0,
+                                        ClusterRow.UNFORMED.spared(),
+                                        true,
+                                        0,
+                                        /* rebuilt= */ true)));
     }
 
     @Test
