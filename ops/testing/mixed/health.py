@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from . import checks, faults, operations
 from .cluster import DAEMONS, PEERS, SERVERS
 from .commands import Json
-from .content import MIB
+from .content import MIB, SECTOR
 from .errors import Unavailable, Violation
 from .load import Step, step
 from .task import Task
@@ -117,6 +117,33 @@ def resume_after_power_cut(s: Step) -> None:
         if "power-loss" in condition["causes"]:
             raise Violation(f"{name} still waits after 'resume': {condition}")
     site.heal()
+
+
+@step
+def leave_one_copy(s: Step) -> None:
+    """The last mirror serves reads, but takes a write only if the operator accepts one copy."""
+    world, task = s.world, s.task()
+    volume = operations.create_with(task, MIB, MIB, mirrors=len(SERVERS))
+    task.write(volume)
+    checks.await_redundancy(world)
+    survivor, *others = s.rng.sample(SERVERS, len(SERVERS))
+    _Site(s, task).kill(others)
+    with world.client(volume, s.rng) as client:
+        def read() -> None:
+            client.attach(survivor, timeout=PROBE_SECONDS)
+            client.read_everything()
+        task.retry(read)
+        try:
+            client.write_mebibytes([0], skip=MIB - SECTOR)
+            raise Violation(f"a write to {volume.name} was acknowledged with one copy")
+        except Unavailable as failure:
+            world.journal.note(f"with one copy: {failure}")
+    task.command("volume", "set", volume.name, "--min-copies", 1)
+    task.write(volume)
+    world.cluster.heal()
+    checks.await_redundancy(world)
+    checks.check_contents(world, s.rng)
+    operations.delete(task, volume)
 
 
 def _prepare(s: Step) -> _Site:

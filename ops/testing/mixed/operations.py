@@ -159,6 +159,21 @@ def import_and_export(task: Task, volume: Volume) -> None:
     file.unlink()
 
 
+@operation()
+def export_under_load(task: Task, volume: Volume) -> None:
+    """The image shows one instant, although a client writes."""
+    file = task.world.scratch / task.name("image")
+    with Capture([volume]) as capture:
+        task.command("volume", "export", volume.name, file,
+                     cleanup=lambda: file.unlink(missing_ok=True))
+    data = file.read_bytes()
+    file.unlink()
+    image = capture.image(volume, len(data))
+    image.observe(f"the export of {volume.name}", 0, data)
+    capture.check_order("for an export", {volume: image})
+    task.world.journal.count("outcomes", "bytes compared", len(data))
+
+
 @operation(exclusive=True)
 def publish(task: Task, volume: Volume) -> None:
     world = task.world

@@ -23,8 +23,10 @@ SHORTAGE_SECONDS = 30  # SpaceOrder.LASTING
 @step
 def repair_on_nearly_full_devices(s: Step) -> None:
     """A server is lost, and the others lack the space for its data. A client must be able to keep
-    writing, schedules must keep running, and the oldest scheduled snapshot must stay."""
+    writing, schedules must keep running, and the oldest scheduled snapshot must stay, even if
+    deletion for space is allowed."""
     world, threads, task = s.world, s.world.threads, s.task()
+    task.command("settings", "--delete-snapshots-for-space", "on")
     lost = s.rng.choice(SERVERS)
     world.journal.note(f"  on {lost}", show=True)
     busy = operations.create_with(task, size=MIB, extent=MIB, mirrors=len(SERVERS))
@@ -62,6 +64,7 @@ def repair_on_nearly_full_devices(s: Step) -> None:
     checks.check_contents(world, s.rng)
     operations.delete(task, ballast)
     operations.delete(task, busy)
+    task.command("settings", "--delete-snapshots-for-space", "off")
 
 
 @step
@@ -79,9 +82,10 @@ def fill_file_systems(s: Step) -> None:
 
 
 def _check_snapshot_on_full_file_system(task: Task, server: str) -> None:
-    """A scheduled snapshot must stay, although its deletion would end the shortage."""
+    """A scheduled snapshot must stay, although it may be deleted and that would free space."""
     world, offsets = task.world, range(0, 8 * MIB, MIB)
     task.command("settings", "--balancer", "off")
+    task.command("settings", "--delete-snapshots-for-space", "on")
     checks.await_redundancy(world)
     volume = operations.create_with(task, DEVICE_BYTES, 64 * MIB, len(SERVERS), ballast=True)
     task.fill(volume, offsets)
@@ -101,6 +105,7 @@ def _check_snapshot_on_full_file_system(task: Task, server: str) -> None:
     world.journal.count("outcomes", "snapshots kept on a full file system")
     world.cluster.heal()
     operations.delete(task, volume)
+    task.command("settings", "--delete-snapshots-for-space", "off")
     task.command("settings", "--balancer", "on")
 
 

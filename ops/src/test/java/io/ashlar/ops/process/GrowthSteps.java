@@ -176,7 +176,7 @@ final class GrowthSteps {
                 command("replication show shop"),
                 atSecondSite("replication set shop --keep 2"),
                 atSecondSite("replication test shop").then(on -> on.verify(on.second(), "db-test")),
-                atSecondSite("volume delete db-test --force --yes"),
+                atSecondSite("volume delete db-test --force --purge --yes"),
                 command("replication demote shop"),
                 atSecondSite("replication promote shop"),
                 command("replication promote shop --force --accept-loss")

@@ -30,6 +30,8 @@ final class Neighbour implements AutoCloseable {
 
     Neighbour(LocalCluster cluster, List<String> servers) {
         this.cluster = cluster;
+        // Otherwise no shortage could cost the snapshot.
+        cluster.ashlar("settings", "--delete-snapshots-for-space", "on");
         cluster.ashlar(
                 "volume", "create", "neighbour", "--size=1MiB", "--mirrors=" + servers.size());
         client = BulkClient.attach(cluster.export(servers, "neighbour"), List.of());
