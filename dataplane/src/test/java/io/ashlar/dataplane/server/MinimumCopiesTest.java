@@ -12,10 +12,12 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -100,6 +102,41 @@ final class MinimumCopiesTest {
                 assertFalse(late.isDone());
                 require(cluster, 1);
                 assertTrue(late.get());
+            }
+        }
+    }
+
+    @Test
+    void afterMirrorsWereAddedWritesNeedTwoCopiesOnlyOnceTheSecondExists() throws Exception {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                TestCluster cluster = new TestCluster(directory)) {
+            String first =
+                    cluster.createVolume("db", 8 << 20, 0, new VolumePolicy(1, 1))
+                            .locations()
+                            .values()
+                            .iterator()
+                            .next()
+                            .server()
+                            .name();
+            List<String> others =
+                    cluster.names().stream().filter(name -> !name.equals(first)).toList();
+            try (NbdClient client = cluster.connect(first, "db")) {
+                client.write(0, block(1));
+                others.forEach(cluster::stop);
+                cluster.accepted(new Command.ChangeSettings("db", Map.of("mirrors", "3")));
+                cluster.await(
+                        "the coordinator has the policy", "db", view -> !view.volume().outgrown());
+                assertEquals(1, cluster.row("db").policy().minCopies());
+                assertTrue(write(threads, client, BLOCK, 2).get());
+
+                others.forEach(cluster::start);
+                cluster.await(
+                        "the default is in force",
+                        "db",
+                        view ->
+                                view.volume().policy().minCopies() == 2
+                                        && !view.volume().outgrown());
+                assertTrue(write(threads, client, BLOCK, 3).get());
             }
         }
     }
