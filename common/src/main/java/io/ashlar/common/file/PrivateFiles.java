@@ -3,14 +3,17 @@ package io.ashlar.common.file;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Keeps files from the machine's other users, whatever the umask is.
@@ -53,28 +56,37 @@ public final class PrivateFiles {
         Files.createDirectory(directory, DIRECTORY);
     }
 
-    /**
-     * Creates a daemon's directory or a device, or closes an existing one to other users. If it
-     * belongs to another user, this process's entries in it are closed instead. A directory with
-     * the sticky bit, such as {@code /tmp}, is not changed.
-     */
+    /** Creates a directory for its owner only, and its parents. An existing one is not changed. */
     public static void ensureDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(parent(directory));
             Files.createDirectories(directory, DIRECTORY);
         }
-        Path real = directory.toRealPath();
-        if ((mode(real) & STICKY) == 0 && !close(real)) {
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(real)) {
-                for (Path entry : entries) {
-                    var _ = close(entry);
-                }
+    }
+
+    /**
+     * Closes a daemon's directory or a device to other users. If it has foreign entries, belongs to
+     * another user or has the sticky bit, only the daemon's own entries are closed.
+     *
+     * @param own tests the name of an entry
+     */
+    public static void closeDirectory(Path directory, Predicate<String> own) {
+        try (Stream<Path> listed = Files.list(directory)) {
+            List<String> names = listed.map(entry -> String.valueOf(entry.getFileName())).toList();
+            Path real = directory.toRealPath();
+            boolean exclusive =
+                    (mode(real) & STICKY) == 0
+                            && names.stream().allMatch(own.or("lost+found"::equals));
+            if (!exclusive || !close(real)) {
+                names.stream().filter(own).map(real::resolve).forEach(PrivateFiles::close);
             }
+        } catch (IOException | UncheckedIOException e) {
+            // See the comment on the class.
         }
     }
 
-    /** Returns false if other users still have access. */
-    private static boolean close(Path path) {
+    /** Closes a file or directory to other users. Returns false if they still have access. */
+    public static boolean close(Path path) {
         try {
             int mode = mode(path);
             if ((mode & OTHERS) != 0 && !Files.isSymbolicLink(path)) {
@@ -92,21 +104,27 @@ public final class PrivateFiles {
     }
 
     /**
-     * Gives an entry of a tree to the users of that tree: to the owner of its top directory if this
-     * process is root, and to the group of a shared one.
+     * Gives an entry of a tree to the users of that tree: to the group of a shared top directory,
+     * and, if the entry belongs to root, to the nearest other user who owns a directory above it.
      */
     public static void inherit(Path entry, Path top) {
         try {
             if (!Files.isSymbolicLink(entry)) {
                 restrict(entry, top);
-                Object owner = Files.getAttribute(top, "unix:uid");
-                if (!owner.equals(0)) {
-                    change(entry, "unix:uid", owner);
+                if (Files.getAttribute(entry, "unix:uid", NOFOLLOW_LINKS).equals(0)) {
+                    change(entry, "unix:uid", nearestUser(parent(entry), top.toAbsolutePath()));
                 }
             }
         } catch (IOException e) {
             // See the comment on the class.
         }
+    }
+
+    private static Object nearestUser(Path directory, Path top) throws IOException {
+        Object owner = Files.getAttribute(directory, "unix:uid");
+        return owner.equals(0) && directory.getNameCount() > top.getNameCount()
+                ? nearestUser(parent(directory), top)
+                : owner;
     }
 
     /** Limits a Unix socket to its owner, and to the group of a shared directory that holds it. */

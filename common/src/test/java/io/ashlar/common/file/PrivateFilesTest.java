@@ -28,7 +28,7 @@ class PrivateFilesTest {
             throws IOException {
         chmod(directory, before);
 
-        PrivateFiles.ensureDirectory(directory);
+        PrivateFiles.closeDirectory(directory, _ -> true);
 
         assertEquals(after, mode(directory));
     }

@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The identity stored in a server's directory. It is generated when the directory is first used,
@@ -30,6 +32,9 @@ import java.util.UUID;
 public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) {
 
     private static final String FILE = "identity.properties";
+    private static final Predicate<String> OWN_ENTRY =
+            Pattern.compile("((identity|devices)\\.properties|metadata-seen|device)(\\.next)?")
+                    .asMatchPredicate();
 
     /**
      * Reads the identity from a server's directory, or creates it there. It refuses to create an
@@ -49,6 +54,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
                 PrivateFiles.ensureDirectory(directory);
                 ServerIdentity made = new ServerIdentity(server, UUID.randomUUID(), cluster);
                 made.save(file);
+                PrivateFiles.closeDirectory(directory, OWN_ENTRY);
                 return made;
             }
             ServerIdentity found = load(file);
@@ -67,7 +73,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
                                 + cluster
                                 + ": check --metadata");
             }
-            PrivateFiles.ensureDirectory(directory);
+            PrivateFiles.closeDirectory(directory, OWN_ENTRY);
             return found;
         } catch (IOException e) {
             throw UnusableDirectory.because(directory, e);

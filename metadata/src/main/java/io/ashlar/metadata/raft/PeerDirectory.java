@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,6 +45,9 @@ final class PeerDirectory implements AutoCloseable {
     static final String PEER = "peer";
     private static final String NEW = "new";
     private static final String RUNNING = "running";
+    private static final Predicate<String> OWN_ENTRY =
+            Pattern.compile("(peer|new|running|lock|commits|raft|tables|staging|staged)(\\.next)?")
+                    .asMatchPredicate();
 
     private final Path directory;
     private final FileChannel lock;
@@ -146,6 +150,7 @@ final class PeerDirectory implements AutoCloseable {
             }
             DurableFile.replace(directory.resolve(PEER), text(config));
         }
+        PrivateFiles.closeDirectory(directory, OWN_ENTRY);
         boolean torn = Files.exists(directory.resolve(RUNNING));
         return new PeerDirectory(
                 directory, lock, empty ? config : owner.orElse(config), empty, torn);
@@ -228,6 +233,7 @@ final class PeerDirectory implements AutoCloseable {
 
     /** Records that the peer is a member, so that a restart keeps its log. */
     void markJoined() throws IOException {
+        PrivateFiles.closeDirectory(directory, OWN_ENTRY); // the log and the tables exist now
         Files.delete(directory.resolve(NEW));
         DurableFile.syncNames(directory);
     }

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.file.PrivateFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,5 +93,21 @@ class RefusalTest {
     void refusesAListOfPeersThatIsNone(String peers) {
         assertThrows(
                 IllegalArgumentException.class, () -> PeerConfig.of("m1", peers, Path.of("d")));
+    }
+
+    @Test
+    void closesOnlyItsOwnEntriesBesideThoseOfOthers(@TempDir Path directory) throws IOException {
+        PeerConfig config = PeerConfig.of("m1", PEERS, directory);
+        PeerDirectory.open(config).close();
+        Path foreign = Files.createFile(directory.resolve("index.html"));
+        Path own = directory.resolve(PeerDirectory.PEER);
+        for (Path path : List.of(directory, foreign, own)) {
+            Files.setAttribute(path, "unix:mode", 0755);
+        }
+
+        PeerDirectory.open(config).close();
+
+        assertTrue(PrivateFiles.isOpen(directory) && PrivateFiles.isOpen(foreign));
+        assertFalse(PrivateFiles.isOpen(own));
     }
 }

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectoryStoreTest {
     @TempDir private Path directory;
@@ -156,6 +158,24 @@ class DirectoryStoreTest {
 
         for (String name : List.of("db", "db/packs", "db/packs/one")) {
             assertEquals(4242, Files.getAttribute(top.resolve(name), "unix:uid"), name);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4242})
+    void rootDoesNotLockTheRunnerOutOfAWorldWritableStore(int owner, @TempDir Path top)
+            throws IOException {
+        assumeTrue(Files.getAttribute(top, "unix:uid").equals(0), "needs root");
+        Files.setAttribute(top, "unix:uid", owner);
+        Files.setAttribute(top, "unix:mode", 01777);
+        Path volume = Files.createDirectory(top.resolve("db"));
+        Files.setAttribute(volume, "unix:uid", 4343);
+        Files.setAttribute(volume, "unix:mode", 0755);
+
+        new DirectoryStore(top).write("db/packs/one", new byte[1]);
+
+        for (String name : List.of("db", "db/packs", "db/packs/one")) {
+            assertEquals(4343, Files.getAttribute(top.resolve(name), "unix:uid"), name);
         }
     }
 }

@@ -13,7 +13,6 @@ import io.ashlar.dataplane.store.log.DeviceOpener;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -281,9 +280,7 @@ public final class OpenDevices implements AutoCloseable {
 
     private static void formatIfEmpty(Path path, DeviceConfig device, ClusterId cluster) {
         try {
-            if (!Files.isDirectory(path)) {
-                PrivateFiles.ensureDirectory(path);
-            }
+            PrivateFiles.ensureDirectory(path);
         } catch (IOException e) {
             throw UnusableDirectory.because(path, e);
         }

@@ -59,7 +59,6 @@ public final class DirectoryFiles implements DeviceFiles {
      */
     public static DirectoryFiles hold(Path directory) throws IOException {
         requireDirectory(directory);
-        PrivateFiles.ensureDirectory(directory);
         return locked(directory, false, Set.of(CREATE, WRITE), READ, WRITE);
     }
 

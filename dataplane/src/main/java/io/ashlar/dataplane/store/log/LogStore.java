@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store.log;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -72,6 +73,7 @@ public final class LogStore implements DeviceStore {
             try {
                 LogStore store =
                         open(files, cluster, DeviceEnvironment.of(directory, mapMemory), options);
+                PrivateFiles.closeDirectory(directory, _ -> true);
                 store.fileSystem = FileSystemShare.find(directory);
                 return store;
             } catch (IOException | RuntimeException e) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,6 +13,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceOpener;
@@ -24,11 +26,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -249,5 +254,21 @@ class MissingDeviceTest {
     void thePlaceOfAFileSystemIsFoundForWhatIsNotThereYet() throws IOException {
         assertEquals(Path.of("/proc"), KnownDevices.mountPoint(Path.of("/proc/none/such")));
         assertEquals(Path.of("/"), KnownDevices.mountPoint(Path.of("/")));
+    }
+
+    @Test
+    void onlyADirectoryWithADeviceIsClosedToOtherUsers() throws IOException {
+        Path foreign = Files.createDirectory(directory.resolve("srv"));
+        Files.createFile(foreign.resolve("index.html"));
+        Set<PosixFilePermission> open = PosixFilePermissions.fromString("rwxr-xr-x");
+        Files.setPosixFilePermissions(foreign, open);
+        Files.setPosixFilePermissions(device, open);
+
+        DeviceFormat.replace(foreign);
+        assertThrows(StorageException.class, () -> LogStore.open(foreign, CLUSTER));
+        open().close();
+
+        assertEquals(open, Files.getPosixFilePermissions(foreign));
+        assertFalse(PrivateFiles.isOpen(device));
     }
 }
