@@ -31,8 +31,8 @@ final class ImageReplacement {
     }
 
     /**
-     * Writes an image. A file that is replaced keeps its owner and mode. A target that is no file,
-     * such as a block device, is written in place.
+     * Writes an image. A file that is replaced keeps its owner, and its mode unless that is open to
+     * all users. A target that is no file, such as a block device, is written in place.
      *
      * @param target the name to pass to qemu-img
      * @param writer writes the image to the path that it receives
@@ -66,6 +66,7 @@ final class ImageReplacement {
                     Files.setAttribute(file(), attribute, wanted);
                 }
             }
+            PrivateFiles.close(file());
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ashlar.ops.cli.image;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.SPARSE;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -27,11 +26,13 @@ import io.ashlar.ops.report.DeviceExportReport.Range;
 import io.ashlar.ops.report.ExportReport;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Exports mirrors from an offline device to a sparse raw image, and decrypts them if necessary. */
 public final class MirrorExport {
@@ -228,32 +229,16 @@ public final class MirrorExport {
             List<Part> parts, long bytes, List<Integer> missing, boolean behind) {
         List<BadBlock> bad = new ArrayList<>();
         List<BlockCipher> ciphers = parts.stream().map(part -> part.cipher(keys)).toList();
-        try (FileChannel out =
-                PrivateFiles.open(image, add ? CREATE : CREATE_NEW, SPARSE, READ, WRITE)) {
-            BackgroundCommand.workBegins();
-            for (int i = 0; i < parts.size(); i++) {
-                Part part = parts.get(i);
-                long first = part.volumeOffset >>> Blocks.SHIFT;
-                if (add) {
-                    inspector.clearZeroed(part.mirror.id(), out, part.at, bytes);
-                }
-                bad.addAll(
-                        inspector.export(
-                                part.mirror.id(), out, part.at, bytes, ciphers.get(i), first));
-                inherited.add(part.mirror, out, part.at, bytes, ciphers.get(i), first);
-            }
-            out.force(true);
-            bad.addAll(inherited.bad());
-        } catch (FileAlreadyExistsException e) {
+        Consumer<Path> writer = file -> bad.addAll(copy(parts, ciphers, file, bytes));
+        if (!Files.exists(image, LinkOption.NOFOLLOW_LINKS)) {
+            ImageReplacement.write(image.toAbsolutePath(), writer);
+        } else if (add) {
+            writer.accept(image);
+        } else {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,
-                    "image "
-                            + image
-                            + " exists: name another file, or --add to put these extents into it",
-                    e);
-        } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "image " + image + " cannot be written: " + Reason.of(e), e);
+                    "image %s exists: name another file, or --add to put these extents into it"
+                            .formatted(image));
         }
         ExportReport export =
                 new ExportReport(
@@ -268,6 +253,34 @@ public final class MirrorExport {
                         inherited.unverified());
         return new DeviceExportReport(
                 export, parts.stream().flatMap(part -> part.notCopied(bytes).stream()).toList());
+    }
+
+    private List<BadBlock> copy(
+            List<Part> parts, List<BlockCipher> ciphers, Path file, long bytes) {
+        List<BadBlock> bad = new ArrayList<>();
+        try (FileChannel out = PrivateFiles.open(file, CREATE, SPARSE, READ, WRITE)) {
+            if (Files.isRegularFile(file)) {
+                PrivateFiles.close(file.toRealPath());
+            }
+            BackgroundCommand.workBegins();
+            for (int i = 0; i < parts.size(); i++) {
+                Part part = parts.get(i);
+                long first = part.volumeOffset >>> Blocks.SHIFT;
+                if (add) {
+                    inspector.clearZeroed(part.mirror.id(), out, part.at, bytes);
+                }
+                bad.addAll(
+                        inspector.export(
+                                part.mirror.id(), out, part.at, bytes, ciphers.get(i), first));
+                inherited.add(part.mirror, out, part.at, bytes, ciphers.get(i), first);
+            }
+            out.force(true);
+            bad.addAll(inherited.bad());
+            return bad;
+        } catch (IOException e) {
+            throw new StorageException(
+                    ErrorCode.IO, "image " + image + " cannot be written: " + Reason.of(e), e);
+        }
     }
 
     /** Whether other mirrors may hold newer acknowledged writes, as far as this device knows. */

@@ -3,6 +3,7 @@ package io.ashlar.ops.cli.image;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.BlockRange;
@@ -10,6 +11,8 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -312,5 +315,33 @@ final class CloneExportTest {
 
         assertTrue(export("v5", "near", "far").whole());
         assertEquals("13501", image().substring(0, 5));
+    }
+
+    @Test
+    void anInterruptedExportLeavesNoImage() {
+        Function<MirrorExport, DeviceExportReport> interrupted =
+                export -> {
+                    Thread.currentThread().interrupt();
+                    try {
+                        return export.volume("v5", Optional.empty());
+                    } finally {
+                        Thread.interrupted();
+                    }
+                };
+
+        assertThrows(StorageException.class, () -> export(interrupted, "near", "far"));
+
+        assertFalse(Files.exists(directory.resolve("image")));
+    }
+
+    @Test
+    void addingToAWorldReadableImageClosesIt() throws IOException {
+        Path image = Files.createFile(directory.resolve("image"));
+        Files.setAttribute(image, "unix:mode", 0644);
+        add = true;
+
+        export("v5", "near", "far");
+
+        assertFalse(PrivateFiles.isOpen(image));
     }
 }

@@ -93,4 +93,14 @@ class ImageReplacementTest {
             ImageReplacement.write(place, file -> assertEquals(place, file));
         }
     }
+
+    @Test
+    void aWorldReadableImageBecomesPrivate() throws IOException {
+        Files.setPosixFilePermissions(image, PosixFilePermissions.fromString("rw-r--r--"));
+
+        ImageReplacement.write(image, file -> put(file, "new"));
+
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(image)));
+    }
 }
