@@ -545,17 +545,21 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Prunes only the backups that the schedule of {@code made} has made of its volume. It keeps
-     * {@code made} even if newer backups exist, because the caller has reported it as stored, and
-     * it may belong to a group of backups that were taken at one instant.
+     * Prunes only the backups that the schedule of {@code made}, or a removed one, has made of its
+     * volume. It keeps {@code made} even if newer backups exist, because the caller has reported it
+     * as stored, and it may belong to a group of backups that were taken at one instant.
+     *
+     * @param schedules the ids of the existing schedules of the volume
      */
-    public Pruned pruneAfter(Backup made, Retention retention) {
+    public Pruned pruneAfter(Backup made, Retention retention, Set<Long> schedules) {
         Root last = current(made);
         return warnOfHolds(
                 new Pruning(storeToChange(made.volume()))
                         .prune(
                                 retention,
-                                roots -> Expiry.scopeAfter(last, roots.of(last.identity())),
+                                roots ->
+                                        Expiry.scopeAfter(
+                                                last, roots.of(last.identity()), schedules),
                                 Set.of(made.name()),
                                 false,
                                 () -> {}));

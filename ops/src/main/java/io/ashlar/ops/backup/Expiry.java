@@ -8,7 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -55,14 +55,22 @@ final class Expiry {
         return expired;
     }
 
-    /** Returns what the schedule that has stored {@code made} may prune: only its own backups. */
-    static List<Root> scopeAfter(Root made, List<Root> roots) {
-        Optional<Long> id = made.schedule().map(BackupDetails.Schedule::id);
-        return roots.stream()
-                .filter(root ->
-                        id.isPresent()
-                                && root.schedule().map(BackupDetails.Schedule::id).equals(id))
-                .toList();
+    /**
+     * Returns what the schedule that has stored {@code made} may prune: its own backups, and those
+     * of removed schedules with the same owner.
+     */
+    static List<Root> scopeAfter(Root made, List<Root> roots, Set<Long> existing) {
+        return roots.stream().filter(root -> mayPrune(made, root, existing)).toList();
+    }
+
+    private static boolean mayPrune(Root made, Root root, Set<Long> existing) {
+        if (made.schedule().isEmpty() || root.schedule().isEmpty()) {
+            return false;
+        }
+        long id = root.schedule().get().id();
+        return id == made.schedule().get().id()
+                || (!existing.contains(id)
+                        && Objects.equals(root.extension().owner(), made.extension().owner()));
     }
 
     /**

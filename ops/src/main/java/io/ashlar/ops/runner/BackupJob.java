@@ -32,6 +32,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -229,12 +231,14 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
      * during a long backup.
      */
     private void prune(Destination store) {
-        calls.ask(new Query.ListJobs(job.volumes()), Answer.Jobs.class).jobs().stream()
+        List<JobRow> jobs = calls.ask(new Query.ListJobs(job.volumes()), Answer.Jobs.class).jobs();
+        Set<Long> ids = jobs.stream().map(JobRow::id).collect(Collectors.toSet());
+        jobs.stream()
                 .filter(now -> now.id() == job.id() && now.state().runningIn(job.state().epoch()))
                 .map(now -> now.task().keep())
                 .filter(keep -> !keep.equals(BackupTask.Keep.ALL))
                 .findFirst()
-                .ifPresent(store::prune);
+                .ifPresent(keep -> store.prune(keep, ids));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.SnapshotSource;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.DoubleConsumer;
 
 /**
@@ -34,8 +35,12 @@ interface Destination extends AutoCloseable {
     /** Stores an export of the mapping tables. */
     void saveTables(byte[] export);
 
-    /** Applies a retention to each volume that was saved through this object. */
-    void prune(BackupTask.Keep keep);
+    /**
+     * Applies a retention to each volume that was saved through this object.
+     *
+     * @param schedules the ids of all existing schedules of these volumes
+     */
+    void prune(BackupTask.Keep keep, Set<Long> schedules);
 
     @Override
     void close();

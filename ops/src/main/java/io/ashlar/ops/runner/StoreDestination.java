@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.DoubleConsumer;
 
 /**
@@ -61,13 +62,13 @@ final class StoreDestination implements Destination {
     }
 
     @Override
-    public void prune(BackupTask.Keep keep) {
+    public void prune(BackupTask.Keep keep, Set<Long> schedules) {
         Retention retention =
                 new Retention(
                         keep.last(), keep.hourly(), keep.daily(), keep.weekly(), keep.monthly());
         for (Backup made : saved) {
             drillHolds.releaseEnded(backups, made.volume());
-            backups.pruneAfter(made, retention);
+            backups.pruneAfter(made, retention, schedules);
         }
     }
 

@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +32,10 @@ class BackupOwnersTest {
         Stream.of("t1", "t2", "t3").forEach(name -> create(name, BackupOwner.TENANT));
 
         model.backups()
-                .pruneAfter(create(OF_API, BackupOwner.OPERATOR), new Retention(2, 0, 0, 0, 0));
+                .pruneAfter(
+                        create(OF_API, BackupOwner.OPERATOR),
+                        new Retention(2, 0, 0, 0, 0),
+                        Set.of(9L));
 
         assertEquals(List.of("o2", "t2", "t3", OF_API), model.names());
         model.assertRestores("o2", "t2", "t3", OF_API);
@@ -78,10 +82,25 @@ class BackupOwnersTest {
         create("s1", BackupOwner.OPERATOR);
 
         model.backups()
-                .pruneAfter(create("s2", BackupOwner.OPERATOR), new Retention(1, 0, 0, 0, 0));
+                .pruneAfter(
+                        create("s2", BackupOwner.OPERATOR),
+                        new Retention(1, 0, 0, 0, 0),
+                        Set.of(8L, 9L));
 
         assertEquals(List.of("earlier", "manual", "foreign", "s2"), model.names());
         model.assertRestores("earlier", "manual", "foreign", "s2");
+    }
+
+    @Test
+    void aScheduleSucceedsARemovedOneOfTheSameOwner() {
+        create("tenant", BackupOwner.UNKNOWN);
+        create("operator", BackupOwner.OPERATOR);
+        create("latest", BackupOwner.UNKNOWN);
+        Backup made = createAt("new", -13, Optional.of(new BackupDetails.Schedule(10, 60)));
+
+        model.backups().pruneAfter(made, new Retention(1, 0, 0, 0, 0), Set.of(10L));
+
+        assertEquals(List.of("tenant", "latest", "new"), model.names());
     }
 
     @Test
@@ -92,7 +111,7 @@ class BackupOwnersTest {
         }
         Backup daily = createAt("daily", 0, Optional.of(new BackupDetails.Schedule(9, 86_400)));
 
-        model.backups().pruneAfter(daily, new Retention(3, 0, 0, 0, 0));
+        model.backups().pruneAfter(daily, new Retention(3, 0, 0, 0, 0), Set.of(9L));
 
         assertEquals(List.of("h48", "h25", "h24", "daily"), model.names());
     }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
@@ -479,7 +480,7 @@ class BackupPromisesTest {
             ModelVolume.Snapshot scheduled = model.snapshot("scheduled");
             model.create("manual");
             Backup made = model.backups().create(scheduled, "scheduled", false, _ -> {});
-            model.backups().pruneAfter(made, new Retention(1, 0, 0, 0, 0));
+            model.backups().pruneAfter(made, new Retention(1, 0, 0, 0, 0), Set.of(9L));
             assertEquals(List.of("scheduled", "manual"), model.names());
         }
 

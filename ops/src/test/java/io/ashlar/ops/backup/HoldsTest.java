@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -97,7 +98,7 @@ class HoldsTest {
         assertEquals(planned, backups.applyRetention("db", ONE, Optional.empty(), false));
         assertEquals(List.of("tuesday"), planned.pruned().deleted());
         assertEquals(holds(), planned.held());
-        backups.pruneAfter(model.find("wednesday"), ONE);
+        backups.pruneAfter(model.find("wednesday"), ONE, Set.of(9L));
         assertContains("'db@monday' is held by " + OWNER, model.warnings.getLast());
         model.assertRestores("monday", "wednesday");
 

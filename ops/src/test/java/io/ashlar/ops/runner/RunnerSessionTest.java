@@ -105,7 +105,7 @@ class RunnerSessionTest {
         }
 
         @Override
-        public void prune(BackupTask.Keep keep) {
+        public void prune(BackupTask.Keep keep, Set<Long> schedules) {
             call("prune " + keep.last());
         }
 
