@@ -121,6 +121,20 @@ class RollbackTest {
     }
 
     @Test
+    void aDamagedPackOfAnInterruptedBackupIsSentAgain() {
+        interruptBackup(model.volume.write(0, 0, 200));
+        String pack = model.store.names("-data-").getFirst();
+        byte[] bytes = model.store.read(pack).clone();
+        bytes[bytes.length - 1] ^= 1;
+        model.store.write(pack, bytes);
+
+        Backup after = backUp(model.volume.trim(0, 100, 1), "after");
+
+        model.assertRestores("after");
+        assertEquals(Leaf.CHUNK_BLOCKS, after.sent() / Blocks.SIZE);
+    }
+
+    @Test
     void aBackupToAnotherStoreDoesNotVouchForALostOneOfAnEarlierRelease() {
         ModelVolume image = model.volume.write(0, 0, 10).copy();
         Backup lost = backUp(model.volume.write(1, 0, 1), "lost");
