@@ -3,6 +3,7 @@ package io.ashlar.metadata.model;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,16 +46,9 @@ public final class MissingData {
         if (value.equals(ABANDONED)) {
             return value;
         }
-        Stream<Range> earlier =
-                RANGE.matcher(value)
-                        .results()
-                        .map(found ->
-                                new Range(
-                                        Long.parseLong(found.group(1)),
-                                        Long.parseLong(found.group(2))));
         List<Range> ranges = new ArrayList<>();
         for (Range next :
-                Stream.concat(earlier, added.stream())
+                Stream.concat(parse(value), added.stream())
                         .sorted(Comparator.comparingLong(Range::offset))
                         .toList()) {
             boolean adjacent = !ranges.isEmpty() && ranges.getLast().end() >= next.offset;
@@ -73,6 +67,19 @@ public final class MissingData {
         return ranges.stream()
                 .map(range -> range.offset + "+" + range.length)
                 .collect(Collectors.joining(","));
+    }
+
+    private static Stream<Range> parse(String value) {
+        return RANGE.matcher(value)
+                .results()
+                .map(found ->
+                        new Range(Long.parseLong(found.group(1)), Long.parseLong(found.group(2))));
+    }
+
+    /** Returns where a volume with these labels and this size may lack data. */
+    public static List<Range> ranges(Map<String, String> labels, long sizeBytes) {
+        String value = labels.getOrDefault(LABEL, "");
+        return value.equals(ABANDONED) ? List.of(new Range(0, sizeBytes)) : parse(value).toList();
     }
 
     /** Says what a volume lacks, if anything, and what to do. */

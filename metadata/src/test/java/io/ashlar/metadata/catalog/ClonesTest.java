@@ -25,6 +25,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerReport;
@@ -35,6 +36,7 @@ import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -446,5 +448,13 @@ class ClonesTest extends CatalogFixture {
         GroupState mixed = Cluster.group(Map.of(), Map.of("old", 6));
         Plan plan = Planner.plan(tables, mixed, keepingSnapshots("db"));
         assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(plan)));
+    }
+
+    @Test
+    void aCloneReportsTheDataThatItsParentLacks() {
+        Map<String, String> missing = Map.of(MissingData.LABEL, "4096+8192");
+        catalog.submit(new Command.SetLabels("db", missing, Set.of()));
+
+        assertEquals(missing, cloned("db", "monday", "test").labels());
     }
 }

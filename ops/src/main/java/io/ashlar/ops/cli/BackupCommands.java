@@ -370,8 +370,16 @@ final class BackupCommands {
                     if (instant) {
                         one.instantly(backup.volume(), Optional.empty(), 0, options);
                     } else {
-                        one.toVolume(
-                                backup.volume(), RewriteRequest.once(), Optional.empty(), options);
+                        RestoreReport done =
+                                one.toVolume(
+                                        backup.volume(),
+                                        RewriteRequest.once(),
+                                        Optional.empty(),
+                                        options);
+                        damage(done)
+                                .ifPresent(missing -> {
+                                    throw new StorageException(ErrorCode.CORRUPT, missing);
+                                });
                     }
                 };
         StoreRestoreReport report =
@@ -449,7 +457,7 @@ final class BackupCommands {
         return Optional.of(report.skipped().stream().mapToLong(MissingData.Range::length).sum())
                 .filter(bytes -> bytes > 0)
                 .map(bytes ->
-                        "%s of the backup could not be read and were restored as zeros; all else was restored"
+                        "up to %s of the backup could not be read or were missing in its volume, and were restored as zeros; all else was restored"
                                 .formatted(new ByteSize(bytes)));
     }
 

@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.backup.BackupRestore;
 import io.ashlar.ops.action.backup.RestoreOptions;
 import io.ashlar.ops.action.rewrite.OverwritePolicy;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /** A store in memory, and the snapshots that its backups must restore to. */
 final class ModelBackups {
@@ -129,18 +131,15 @@ final class ModelBackups {
                         Optional.empty(),
                         blockSize,
                         Map.of());
-        BackupRestore restore =
-                new BackupRestore(
-                        cluster,
-                        new BackupStoreAccess("/store", Optional.empty()),
-                        backups(),
-                        find(name),
-                        false,
-                        () -> fail("nothing is copied"),
-                        _ -> {},
-                        _ -> {});
+        BackupRestore restore = restore(cluster, name, () -> fail("nothing is copied"));
         Optional<OverwritePolicy> unguarded = Optional.of(new OverwritePolicy(true, false));
         restore.toVolume(volume, RewriteRequest.once(), unguarded, options);
+    }
+
+    BackupRestore restore(ClusterAccess cluster, String name, Supplier<Progress> progress) {
+        BackupStoreAccess access = new BackupStoreAccess("/store", Optional.empty());
+        return new BackupRestore(
+                cluster, access, backups(), find(name), false, progress, _ -> {}, _ -> {});
     }
 
     Map<Long, ByteBuffer> content(String name) {

@@ -7,12 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.MissingData;
+import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.backup.BackupRestore;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class UnrecordedRestoreTest {
     @Test
@@ -30,5 +36,27 @@ class UnrecordedRestoreTest {
 
         assertTrue(message.contains("has not begun, because it cannot be recorded"), message);
         assertEquals(before, Answers.volumePages(catalog).all(false).names());
+    }
+
+    @Test
+    void aRestoreReportsTheDataThatTheVolumeLacked(@TempDir Path directory) {
+        ModelBackups model = new ModelBackups();
+        ModelVolume.Snapshot snapshot = model.snapshot("monday");
+        snapshot.labels = Map.of(MissingData.LABEL, "4096+8192");
+        model.backups().create(snapshot, "monday", false, _ -> {});
+        Progress silent =
+                new Progress() {
+                    @Override
+                    public void show(double fraction, long bytes) {}
+
+                    @Override
+                    public void end() {}
+                };
+        BackupRestore restore =
+                model.restore(MemoryCluster.withTwoVolumes(), "monday", () -> silent);
+
+        assertEquals(
+                List.of(new MissingData.Range(4096, 8192)),
+                restore.toFile(directory.resolve("image"), false).skipped());
     }
 }

@@ -11,6 +11,7 @@ import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Feature;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -69,6 +70,8 @@ final class ClonePlans {
                         .with(given);
         Map<String, String> labels = new TreeMap<>(settings.only(settings::isSet).toLabels());
         labels.putAll(c.labels());
+        Optional.ofNullable(parent.labels().get(MissingData.LABEL))
+                .ifPresent(missing -> labels.put(MissingData.LABEL, missing));
         Decision creation =
                 VolumePlans.create(
                         tables,

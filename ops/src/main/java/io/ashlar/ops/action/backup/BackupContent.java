@@ -18,6 +18,7 @@ import io.ashlar.ops.backup.StoredBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A backup as the source of a restore. One thread uses it. */
 final class BackupContent implements RewriteContent {
@@ -102,20 +103,23 @@ final class BackupContent implements RewriteContent {
 
     /** Writes the backup to a target that reads as zeros. */
     void writeTo(RestoreTarget target) {
-        read(target, /* isCheck= */ false);
+        List<MissingData.Range> lacked =
+                MissingData.ranges(backups.settings(backup).labels(), backup.size());
+        skipped =
+                Stream.concat(lacked.stream(), read(target, /* isCheck= */ false).stream())
+                        .toList();
     }
 
-    private void read(RestoreTarget target, boolean isCheck) {
+    private List<MissingData.Range> read(RestoreTarget target, boolean isCheck) {
         Progress progress = newProgress.get();
         try {
-            skipped =
-                    backups.restoreTo(
-                            backup,
-                            target,
-                            source.skipUnreadable(),
-                            isCheck
-                                    ? done -> progress.showCheck(done, backup.size())
-                                    : done -> progress.show(done, backup.size()));
+            return backups.restoreTo(
+                    backup,
+                    target,
+                    source.skipUnreadable(),
+                    isCheck
+                            ? done -> progress.showCheck(done, backup.size())
+                            : done -> progress.show(done, backup.size()));
         } finally {
             progress.end();
         }

@@ -3,6 +3,7 @@ package io.ashlar.ops.action.backup;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SourceStatus;
 import io.ashlar.metadata.model.VolumeRow;
@@ -76,9 +77,12 @@ final class InstantRestore {
         }
         Backups.Original saved = backups.settings(backup);
         RestoreOptions marked = wanted.withLabel(Labels.RESTORING, request.toString());
+        String lacked = MissingData.adding("", MissingData.ranges(saved.labels(), backup.size()));
+        RestoreOptions initial =
+                lacked.isEmpty() ? marked : marked.withLabel(MissingData.LABEL, lacked);
         VolumeRow volume =
                 existing.orElseGet(
-                        () -> create(name, Math.max(minimumBytes, backup.size()), saved, marked));
+                        () -> create(name, Math.max(minimumBytes, backup.size()), saved, initial));
         new Inheritance(cluster, store, backup, saved, marked, warnings).complete(volume);
         sources.awaitStart(volume, existing.isEmpty(), warnings);
         warnUnlessHeld(volume);

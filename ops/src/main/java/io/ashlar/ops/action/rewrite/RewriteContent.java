@@ -45,7 +45,7 @@ public interface RewriteContent {
     /** Writes the content, and returns the number of bytes to report. */
     long write(RewriteTarget target, Optional<SnapshotSource> previous, Start start);
 
-    /** Returns the ranges that the last write could not read, and left as zeros. */
+    /** Returns the ranges that the last write could not read, or that its source lacked. */
     default List<MissingData.Range> skipped() {
         return List.of();
     }
