@@ -126,13 +126,17 @@ final class ExtentRepair {
             addOn = Optional.empty();
         } else if (staying.size() < wanted && addOn.isEmpty()) {
             // No replacement can be placed. Retiring a mirror would only stop it from being
-            // resynced.
+            // resynced. One that is down keeps retiring if the others are enough to replace it.
             Set<ServerId> servers =
                     staying.stream()
                             .map(m -> at(m).server())
                             .collect(Collectors.toCollection(HashSet::new));
-            for (MirrorId mirror : List.copyOf(retiring)) {
-                if (!movedOut.equals(Optional.of(mirror)) && servers.add(at(mirror).server())) {
+            Predicate<MirrorId> isDown = m -> !Availability.isOnline(tables, m);
+            for (MirrorId mirror :
+                    retiring.stream().sorted(Comparator.comparing(isDown::test)).toList()) {
+                if (!movedOut.equals(Optional.of(mirror))
+                        && (servers.size() < wanted || !isDown.test(mirror))
+                        && servers.add(at(mirror).server())) {
                     retiring.remove(mirror);
                 }
             }

@@ -291,6 +291,11 @@ class PairsTest {
             return cluster;
         }
 
+        private static boolean lowersMirrors(Command command) {
+            return command instanceof Command.ConfigureVolume c
+                    && c.next().mirrors() < c.expected().mirrors();
+        }
+
         /** Runs the first operation up to the second, and returns whether it got there. */
         private boolean advance(PairCluster cluster) {
             if (timing == Timing.PLANNED_JUST_BEFORE) {
@@ -320,6 +325,11 @@ class PairsTest {
             for (int i = 0; i < MAX_STEPS; i++) {
                 if (i == HELD_STEPS) {
                     cluster.recover();
+                    if (first == LongOperation.REPAIR
+                            && second.stream().anyMatch(command -> lowersMirrors(command))) {
+                        // The lost server's mirror is surplus, and only a drain gives it up.
+                        cluster.submit(new Command.DrainServer(Cluster.server(2), true));
+                    }
                 }
                 first.resume(cluster);
                 cluster.step();
