@@ -46,7 +46,8 @@ final class PeerDirectory implements AutoCloseable {
     private static final String NEW = "new";
     private static final String RUNNING = "running";
     private static final Predicate<String> OWN_ENTRY =
-            Pattern.compile("(peer|new|running|lock|commits|raft|tables|staging|staged)(\\.next)?")
+            Pattern.compile(
+                            "(peer|new|running|lock|commits|raft|tables|staging|staged|notifications\\.json)(\\.next)?")
                     .asMatchPredicate();
 
     private final Path directory;

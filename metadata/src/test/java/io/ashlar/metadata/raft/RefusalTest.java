@@ -110,4 +110,14 @@ class RefusalTest {
         assertTrue(PrivateFiles.isOpen(directory) && PrivateFiles.isOpen(foreign));
         assertFalse(PrivateFiles.isOpen(own));
     }
+
+    @Test
+    void closesADirectoryThatAlsoHasTheNotifiersFile(@TempDir Path directory) throws IOException {
+        Files.createFile(directory.resolve("notifications.json"));
+        Files.setAttribute(directory, "unix:mode", 0755);
+
+        PeerDirectory.open(PeerConfig.of("m1", PEERS, directory)).close();
+
+        assertFalse(PrivateFiles.isOpen(directory));
+    }
 }
