@@ -200,7 +200,7 @@ final class ResyncMemoryTest {
                         1,
                         extents,
                         blocks(EXTENT_PAGES, Blocks.PER_PAGE),
-                        new VolumePolicy(3, 1)));
+                        new VolumePolicy(3, 1).withMinCopies(1)));
         return volumes.getLast();
     }
 
