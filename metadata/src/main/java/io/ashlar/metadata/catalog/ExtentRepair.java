@@ -6,6 +6,8 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
@@ -175,8 +177,8 @@ final class ExtentRepair {
     /**
      * Whether a surplus mirror may have the only readable copy of a block. A mirror is known not to
      * once it has been replaced by a full copy, or has retired as a member, which the coordinator
-     * checks (hazard H39 in protocol.md). A drain or an override is the operator's consent to
-     * delete it.
+     * checks (hazard H39 in protocol.md). A drain, an override or a new disk in its place is the
+     * operator's consent to delete it.
      */
     private boolean mayBeBestCopy(ExtentRow row, MirrorId mirror) {
         LocationRow at = at(mirror);
@@ -188,13 +190,22 @@ final class ExtentRepair {
                                 made.kept().equals(row.inSync())
                                         && made.abandoned().contains(mirror))
                 || tables.servers().require(at.server()).draining()
-                || tables.devices().require(at.device()).draining()) {
+                || tables.devices().require(at.device()).draining()
+                || hasSuccessor(tables.devices().require(at.device()))) {
             return false;
         }
         return !row.retiring().contains(mirror)
                 || (!Availability.isOnline(tables, mirror) && !mustLeave(row, mirror))
                 || row.mirrors().stream()
                         .anyMatch(m -> space.isUnfinished(row, m) && !row.retiring().contains(m));
+    }
+
+    private boolean hasSuccessor(DeviceRow device) {
+        return device.state() == DeviceState.FAILED
+                && Views.devicesOf(tables, device.server())
+                        .anyMatch(other ->
+                                other.state() == DeviceState.ONLINE
+                                        && other.path().equals(device.path()));
     }
 
     /**
