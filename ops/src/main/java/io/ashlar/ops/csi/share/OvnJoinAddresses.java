@@ -34,7 +34,9 @@ final class OvnJoinAddresses {
                 Stream.of(json(node, BY_NETWORK).path("default"), json(node, OF_DEFAULT_NETWORK))
                         .flatMap(JsonNode::valueStream)
                         .map(cidr -> cidr.asText().replaceFirst("/\\d+$", ""))
-                        .filter(text -> NetUtil.isValidIpV4Address(text) || NetUtil.isValidIpV6Address(text))
+                        .filter(text ->
+                                NetUtil.isValidIpV4Address(text)
+                                        || NetUtil.isValidIpV6Address(text))
                         .toList();
         return annotated.isEmpty() ? derived(json(node, NODE_ID).asInt(), interfaces) : annotated;
     }
