@@ -293,10 +293,12 @@ public final class Drawn {
         };
     }
 
+    /** Volumes with half of the names are kept for the undelete period. */
     private Command deleted(String name) {
         boolean force = upTo(2) == 0;
         boolean snapshots = upTo(2) == 0;
-        return new Command.DeleteVolume(name, force, snapshots, force && !snapshots);
+        var deletion = new Command.DeleteVolume(name, force, snapshots, force && !snapshots);
+        return name.hashCode() % 2 == 0 ? deletion : new Command.DeletePermanently(deletion);
     }
 
     private Command configured(VolumeRow volume) {

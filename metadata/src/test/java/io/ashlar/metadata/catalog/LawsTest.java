@@ -13,11 +13,13 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.apply.Renumbering;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
@@ -204,7 +206,7 @@ class LawsTest {
         checkNames(tables);
     }
 
-    /** A volume has its name until it is deleted and has no snapshots left. */
+    /** A volume has its name until it is deleted and has no snapshots left in use. */
     private static void checkNames(TablesView tables) {
         Map<String, VolumeId> expected = new HashMap<>();
         int existing = 0;
@@ -215,10 +217,13 @@ class LawsTest {
                         !Views.snapshots(tables, volume.id()).isEmpty(),
                         "kept for nothing: " + volume);
                 assertTrue(snapshots.stream().allMatch(SnapshotRow::taken), snapshots.toString());
-            } else {
+            } else if (volume.live()) {
                 existing++;
             }
-            if (!volume.deleted() || !snapshots.isEmpty()) {
+            Optional<DeletedVolume> kept = DeletionRule.find(tables, volume.id());
+            assertEquals(volume.recoverable(), kept.isPresent(), volume::toString);
+            boolean snapshotsInUse = kept.map(DeletedVolume::keepSnapshots).orElse(true);
+            if (volume.live() || (snapshotsInUse && !snapshots.isEmpty())) {
                 assertNull(expected.put(volume.name(), volume.id()), "twice: " + volume.name());
             }
         }
