@@ -46,15 +46,15 @@ class ClusterCheckTest {
     @Test
     void aHealthyClusterPasses() {
         server(1, "1", 50 * GIB);
-        server(2, "1", 10 * GIB);
+        server(2, "1", 15 * GIB);
         assertEquals(List.of(), found(0));
     }
 
     @Test
     void freeSpaceIsComparedWithTheUsableSpace() {
-        server(1, "1", 66 * GIB, 8 * GIB);
-        server(2, "1", 67 * GIB, 7 * GIB);
-        assertEquals(List.of("disk /disk2 of server-2"), found(0));
+        server(1, "1", 62 * GIB, 12 * GIB);
+        server(2, "1", 63 * GIB, 11 * GIB);
+        assertEquals(List.of("device-filling server-2:/disk2"), found(0));
     }
 
     @Test
@@ -68,10 +68,10 @@ class ClusterCheckTest {
         catalog.expire(3);
         assertEquals(
                 List.of(
-                        "disk /disk1 of server-1",
                         "disk /disk2 of server-2",
                         "port server-2",
                         "server server-3",
+                        "device-filling server-1:/disk1",
                         "version servers"),
                 found(8002));
     }
