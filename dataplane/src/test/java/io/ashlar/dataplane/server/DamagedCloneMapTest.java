@@ -49,7 +49,7 @@ final class DamagedCloneMapTest {
                     "it is repaired",
                     30,
                     () ->
-                            cluster.repairedBlocks() > 0
+                            cluster.repairedBlocks() >= cluster.count(DAMAGED, "scrub.blocks.bad")
                                     && (Files.notExists(badPages) || Files.size(badPages) == 0));
 
             assertArrayEquals(expected, cluster.read(DAMAGED, "vm", PAGE));
