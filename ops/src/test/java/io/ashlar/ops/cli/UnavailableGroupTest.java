@@ -43,7 +43,8 @@ class UnavailableGroupTest {
                 "volume show v",
                 "events",
                 "top --once",
-                "snapshot list"
+                "snapshot list",
+                "snapshot schedule --label a=b --every 1h --keep 1"
             })
     void queriesFailWithTheReasonBeforeTheClientTimesOut(String command) throws IOException {
         askFrozen(command);
@@ -59,7 +60,6 @@ class UnavailableGroupTest {
                 "volume delete v --yes",
                 "server drain s",
                 "server remove s",
-                "snapshot schedule --label a=b --every 1h --keep 1",
                 "snapshot create v@s"
             })
     void warnsThatACommandMayStillBeApplied(String command) throws IOException {
