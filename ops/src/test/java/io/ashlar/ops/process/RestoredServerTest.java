@@ -118,9 +118,11 @@ final class RestoredServerTest {
         String device = deviceOf("vm");
         Path exported = directory.resolve("vm.img");
         server.close();
-        run(
+        String export =
                 "device export %s --volume vm --origin %s --to %s"
-                        .formatted(device, otherThan(device), exported));
+                        .formatted(device, otherThan(device), exported);
+        String output = CommandRunner.failsWithin(LIMIT, words(export));
+        assertTrue(output.contains("has lost writes"), output);
         assertArrayEquals(content, Files.readAllBytes(exported));
         startServer();
         ashlar("volume create new --size 1MiB --mirrors 1");
