@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A backup as the source of a restore. One thread uses it. */
 final class BackupContent implements RewriteContent {
@@ -28,6 +29,7 @@ final class BackupContent implements RewriteContent {
     private final RewriteSource source;
     private final Supplier<Progress> newProgress;
     private List<MissingData.Range> skipped = List.of();
+    private Backups.@Nullable Original saved;
 
     BackupContent(
             BackupStoreAccess store,
@@ -56,6 +58,14 @@ final class BackupContent implements RewriteContent {
         } catch (StorageException _) {
             return "";
         }
+    }
+
+    /** Returns what the backup records of its volume. Only the first call reads the store. */
+    Backups.Original saved() {
+        if (saved == null) {
+            saved = backups.settings(backup);
+        }
+        return saved;
     }
 
     @Override
@@ -103,8 +113,7 @@ final class BackupContent implements RewriteContent {
 
     /** Writes the backup to a target that reads as zeros. */
     void writeTo(RestoreTarget target) {
-        List<MissingData.Range> lacked =
-                MissingData.ranges(backups.settings(backup).labels(), backup.size());
+        List<MissingData.Range> lacked = MissingData.ranges(saved().labels(), backup.size());
         skipped =
                 Stream.concat(lacked.stream(), read(target, /* isCheck= */ false).stream())
                         .toList();

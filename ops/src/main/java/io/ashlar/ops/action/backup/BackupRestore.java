@@ -102,7 +102,7 @@ public final class BackupRestore {
                     VolumeRow volume = cluster.volume(rewrite.volumeName(), row.volume()).volume();
                     Inheritance inheritance =
                             restore.inheritance(
-                                    backups.settings(backup),
+                                    restore.content.saved(),
                                     RestoreOptions.toFinish(caller, volume));
                     if (row.progress().undo() == RewriteProgress.Undo.DELETION) {
                         rewrite.completeWith(() -> inheritance.complete(volume));
@@ -145,7 +145,7 @@ public final class BackupRestore {
         if (existing.isEmpty()) {
             return toNewVolume(name, request, backup.size(), wanted);
         }
-        Backups.Original saved = backups.settings(backup);
+        Backups.Original saved = content.saved();
         int blockBytes = wanted.blockBytes().orElse(saved.blockBytes());
         VolumePolicy policy = wanted.applyTo(VolumeSettings.DEFAULT_POLICY);
         Map<String, String> labels = wanted.settings().toLabels();
@@ -201,7 +201,7 @@ public final class BackupRestore {
 
     /** Completes a new volume whose data an earlier attempt has restored. */
     void complete(VolumeRow volume, RestoreOptions wanted) {
-        inheritance(backups.settings(backup), wanted).complete(volume);
+        inheritance(content.saved(), wanted).complete(volume);
     }
 
     private Inheritance inheritance(Backups.Original saved, RestoreOptions wanted) {
@@ -225,7 +225,7 @@ public final class BackupRestore {
      */
     RestoreReport toNewVolume(
             String name, RewriteRequest request, long minimumBytes, RestoreOptions wanted) {
-        Backups.Original saved = backups.settings(backup);
+        Backups.Original saved = content.saved();
         RestoredVolumeCreation creation =
                 new RestoredVolumeCreation(cluster, backup, saved, wanted, warnings);
         while (true) {
