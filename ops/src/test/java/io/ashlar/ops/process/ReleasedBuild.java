@@ -31,6 +31,11 @@ enum ReleasedBuild {
         return compareTo(SECOND) > 0;
     }
 
+    /** Whether a device records that a volume is a clone. */
+    boolean recordsParents() {
+        return compareTo(SECOND) > 0;
+    }
+
     boolean hasReplication() {
         return compareTo(THIRD) > 0;
     }

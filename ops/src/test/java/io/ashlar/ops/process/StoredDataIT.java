@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,21 +65,18 @@ class StoredDataIT {
 
         offline("device", "verify", device);
         for (String volume : expected().stream().filter(name -> !name.contains("@")).toList()) {
-            String printed =
-                    offline(
-                            "device",
-                            "export",
-                            device,
-                            "--volume",
-                            volume,
-                            "--to",
-                            file(volume + ".img"),
-                            "--master-key",
-                            file("master.keys"));
-            if (release == ReleasedBuild.SECOND && volume.equals("clone")) {
-                // That release does not record a clone's parent on the device.
+            List<String> export =
+                    new ArrayList<>(List.of("device", "export", device, "--volume", volume));
+            export.add("--to=" + file(volume + ".img"));
+            export.add("--master-key=" + file("master.keys"));
+            if (!release.recordsParents() && volume.equals("clone")) {
+                String printed = CommandRunner.failsWithin(LIMIT, export);
                 assertTrue(printed.contains("its inherited blocks are zeros"), printed);
             } else {
+                if (!release.recordsParents()) {
+                    export.add("--no-clones");
+                }
+                CommandRunner.succeedsWithin(LIMIT, export);
                 assertSameBytes(volume, volume + ".img");
             }
         }
