@@ -131,8 +131,8 @@ final class DevCommand implements Runnable {
                             cluster.group(),
                             Optional.empty());
             out.printf(
-                    "The API and the console are at %s/; '%s token create' makes a token.%n",
-                    api.url(), command(cluster));
+                    "The API and the console are at %s/; '%s' makes a token.%n",
+                    api.url(), command(cluster, "token create"));
             out.println("This link signs in once: " + api.signInLink());
             return Optional.of(api);
         } catch (IOException | StorageException | IllegalArgumentException e) {
@@ -149,7 +149,7 @@ final class DevCommand implements Runnable {
         String group = list(cluster.group());
         try {
             Closeable registration = devClusters.register(group);
-            out.println("In another terminal, try: " + command(cluster) + " status");
+            out.println("In another terminal, try: " + command(cluster, "status"));
             return registration;
         } catch (IOException e) {
             out.printf(
@@ -161,10 +161,14 @@ final class DevCommand implements Runnable {
         }
     }
 
-    /** Returns the start of a command that reaches this cluster, and no other of this machine. */
-    private static String command(EmbeddedCluster cluster) {
+    /** Returns a command that reaches this cluster, and no other of this machine. */
+    private static String command(EmbeddedCluster cluster, String words) {
         boolean configured = Files.exists(Ashlar.configFile(System.getenv()));
-        return (configured ? NO_CONFIG + " " : "") + "ashlar --metadata " + list(cluster.group());
+        return (configured ? NO_CONFIG + " " : "")
+                + "ashlar "
+                + words
+                + " --metadata "
+                + list(cluster.group());
     }
 
     private void createMissingVolumes() {
