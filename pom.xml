@@ -45,32 +45,30 @@
     <!-- The same holds for the daemons in the short forms of the long tests. -->
     <test.process.flags>-XX:TieredStopAtLevel=1</test.process.flags>
 
-    <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <ratis.version>3.3.1</ratis.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Before raising it, check that the native classifier jars of the new release are available. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <metrics.version>4.2.40</metrics.version>
-    <jmxexporter.version>1.6.0</jmxexporter.version>
-    <prometheus.version>1.8.0</prometheus.version>
-    <protobuf.version>4.33.1</protobuf.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <jmxexporter.version>1.7.0</jmxexporter.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <grpc.version>1.86.0</grpc.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <picocli.version>4.7.7</picocli.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <logback.version>1.6.8</logback.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <jackson.version>2.23.0</jackson.version>
-    <junit.version>5.14.4</junit.version>
-    <!-- When Maven runs on an older JDK, Surefire and Failsafe 3.5 cannot fork twice, and 3.6.0
-         succeeds without running any test. -->
-    <surefire.version>3.6.1</surefire.version>
-    <archunit.version>1.5.0</archunit.version>
-    <axe-core.version>4.10.1</axe-core.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <jackson.version>2.23.1</jackson.version>
+    <junit.version>5.14.5</junit.version>
+    <surefire.version>3.7.0</surefire.version>
+    <archunit.version>1.5.1</archunit.version>
+    <axe-core.version>4.14.1</axe-core.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
     <!-- Flags that every Ashlar JVM needs on Java 25: native access for Netty and RocksDB, and no
@@ -324,22 +322,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -358,9 +356,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
           </configuration>
         </plugin>
       </plugins>
@@ -368,21 +366,49 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
         <executions>
           <execution>
-            <!-- Maven prints this id when no JDK 25 is found, so it serves as the error message. -->
-            <id>Ashlar needs a JDK 25 beside the one that runs Maven: install one, for example temurin-25-jdk, or set JAVA25_HOME</id>
             <goals>
-              <goal>select-jdk-toolchain</goal>
+              <goal>enforce</goal>
             </goals>
             <configuration>
-              <version>[25,26)</version>
-              <!-- Select a toolchain even if Maven runs on JDK 25. Without one, the exec plugin
-                   uses the java on the PATH. -->
-              <useJdk>Never</useJdk>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,26)</version>
+                  <message>Ashlar needs JDK 25, and Maven runs on ${java.version}. Set JAVA_HOME to a JDK 25.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Ashlar needs Maven 3.10 or newer, and this is ${maven.version}.</message>
+                </requireMavenVersion>
+              </rules>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+            </includes>
+            <googleJavaFormat>
+              <version>${googlejavaformat.version}</version>
+              <style>AOSP</style>
+            </googleJavaFormat>
+          </java>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>process-sources</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>
@@ -415,14 +441,16 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <fork>true</fork>
+          <executable>${java.home}/bin/javac</executable>
           <parameters>true</parameters>
           <compilerArgument>${main.analysis}</compilerArgument>
           <testCompilerArgument>${test.analysis}</testCompilerArgument>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-path</arg>
+            <!-- The code that protoc generates falls through. Error Prone finds that in our own code. -->
+            <arg>-Xlint:all,-processing,-serial,-path,-fallthrough</arg>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
@@ -480,42 +508,6 @@
   </build>
 
   <profiles>
-    <!-- google-java-format runs inside Maven's own JVM and needs 21 or newer there; .ci/run and
-         `JAVA_HOME=<jdk 25> mvn verify` check the format, `mvn spotless:apply` fixes it. -->
-    <profile>
-      <id>format</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/*/java/**/*.java</include>
-                </includes>
-                <googleJavaFormat>
-                  <version>${googlejavaformat.version}</version>
-                  <style>AOSP</style>
-                </googleJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>process-sources</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- Runs only the tests tagged "long". -->
     <profile>
       <id>long</id>
@@ -578,7 +570,7 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-serial,-path</arg>
+                <arg>-Xlint:all,-processing,-serial,-path,-fallthrough</arg>
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>

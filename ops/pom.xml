@@ -273,7 +273,7 @@
                     <artifactItem>
                       <groupId>org.openapitools</groupId>
                       <artifactId>openapi-generator-cli</artifactId>
-                      <version>7.17.0</version>
+                      <version>7.29.0</version>
                       <destFileName>openapi-generator-cli.jar</destFileName>
                     </artifactItem>
                   </artifactItems>

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * Prints one line about the tests that a build has skipped, or nothing. {@code mvn verify} runs
- * this source file on Maven's own JDK, so it uses only Java 17 and no other class of the project.
+ * this source file by itself, so it uses no other class of the project.
  */
 public final class SkippedTests {
 
