@@ -497,7 +497,7 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <reportsDirectory>${project.build.directory}/${test.suite}-reports</reportsDirectory>
           <!-- The slowest classes start first, so that no fork runs alone at the end. The times are
-               those of the last run, or those that .ci/check-reports writes from .ci/tests. -->
+               those of the last run, or those that .ci/check-reports writes from .ci/slow-tests. -->
           <runOrder>balanced</runOrder>
           <runOrderStatisticsFileChecksum>${test.suite}-unit</runOrderStatisticsFileChecksum>
           <forkCount>${test.processes}</forkCount>
