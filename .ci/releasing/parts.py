@@ -16,20 +16,26 @@ class Part(NamedTuple):
     stage: str
     purpose: str
     command: str
+    paths: tuple[str, ...]
+    """If there are any, the part is due only after a change to them."""
 
 
 def parse(text: str) -> list[Part]:
     parts, stage, purpose = [], "", ""
+    paths: tuple[str, ...] = ()
     for line in text.splitlines():
         if heading := re.fullmatch(r"([\w.-]+): (.+)", line):
             stage, purpose = heading.groups()
+            paths = ()
+        elif line.startswith("  after "):
+            paths = tuple(line.split()[1:])
         elif stage and (entry := re.fullmatch(r" +([\w-]+)(?:\*(\d+))? +(.+)", line)):
             name, count, command = entry.groups()
             if count:
-                parts += [Part(f"{stage}/{name}-{k}", stage, purpose, f"K={k} N={count}; {command}")
-                          for k in range(1, int(count) + 1)]
+                parts += [Part(f"{stage}/{name}-{k}", stage, purpose, f"K={k} N={count}; {command}",
+                               paths) for k in range(1, int(count) + 1)]
             else:
-                parts.append(Part(f"{stage}/{name}", stage, purpose, command))
+                parts.append(Part(f"{stage}/{name}", stage, purpose, command, paths))
         elif line.strip() and not line.startswith("#"):
             raise ValueError(f"{FILE} has a line that is neither a stage nor a part: {line}")
     return parts

@@ -80,12 +80,21 @@ class Rotation:
                 self.latest[result.part] = result
                 self.due.pop(result.part, None)
 
-    def choose(self, parts: list[Part], formats: str, new_seed: Callable[[], int]) -> None:
-        """Makes all failed parts due, and then others until the budget is used."""
+    def choose(self, parts: list[Part], formats: str, new_seed: Callable[[], int],
+               changed: Callable[[str, tuple[str, ...]], bool]) -> None:
+        """Makes all failed parts due, and then others until the budget is used.
+
+        'changed' tells whether any of the paths has changed since a commit.
+        """
+        def can_be_due(part: Part) -> bool:
+            result = self.latest.get(part.name)
+            return not result or result.passed and (
+                not part.paths or changed(result.commit, part.paths))
+
         self.latest = {part.name: self.latest[part.name] for part in parts
                        if part.name in self.latest}
         due = {name: result.seed for name, result in self.latest.items() if not result.passed}
-        waiting = self._by_priority([part for part in parts if part.name not in due], formats)
+        waiting = self._by_priority([part for part in parts if can_be_due(part)], formats)
         # The first part is due whatever its length, so that a long one cannot stop the rotation.
         required = waiting[:1] + [part for part in waiting if part.stage == STAGE_OF_EVERY_RUN][:1]
         for part in dict.fromkeys(required + waiting):

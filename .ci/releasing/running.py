@@ -35,6 +35,12 @@ def formats(*commit: str) -> str:
     return hashlib.sha256(" ".join(numbers).encode()).hexdigest()[:6]
 
 
+def changed(commit: str, paths: tuple[str, ...]) -> bool:
+    """A commit that this clone does not have counts as changed."""
+    return subprocess.run(["git", "diff", "--quiet", commit.removesuffix("-dirty"), "--", *paths],
+                          stderr=subprocess.DEVNULL).returncode != 0
+
+
 def run(part: Part, seed: int, timeout_seconds: float) -> Result:
     out = OUT / part.name
     shutil.rmtree(out, ignore_errors=True)

@@ -74,8 +74,8 @@ class RotationTest(unittest.TestCase):
         self.time += 1
         self.rotation.record([Result(passed, part, seconds, f"{self.time:06}Z", seed, "c", "old")])
 
-    def choose(self, formats: str = "old") -> list[str]:
-        self.rotation.choose(SUITE, formats, lambda: 1)
+    def choose(self, formats: str = "old", changed: str = "") -> list[str]:
+        self.rotation.choose(SUITE, formats, lambda: 1, lambda _, paths: changed in paths)
         self.rotation = Rotation.parse(str(self.rotation))
         return list(self.rotation.due)
 
@@ -98,11 +98,23 @@ class RotationTest(unittest.TestCase):
     def test_a_new_format_makes_the_upgrade_parts_due_first(self) -> None:
         for part in SUITE:
             self.finish(part.name)
-        self.assertEqual(SUITE[0].name, self.choose()[0])
+        self.assertEqual(SUITE[0].name, self.choose(changed=SUITE[0].paths[0])[0])
         self.assertFalse(self.rotation.is_outdated(SUITE, "old"))
         self.assertTrue(self.rotation.is_outdated(SUITE, "new"))
         self.assertRegex(self.choose("new")[0], "^upgrade-tests/")
         self.assertFalse(self.rotation.is_outdated(SUITE, "new"))
+
+    def test_a_platform_is_due_only_after_its_directory_has_changed(self) -> None:
+        self.finish("cinder/tempest")
+        for part in SUITE:
+            if part.stage != "cinder":
+                self.finish(part.name)
+        self.assertNotIn("cinder/tempest", self.choose(changed="ops/proxmox"))
+        self.assertEqual("cinder/tempest", self.choose(changed="ops/cinder")[0])
+
+    def test_each_path_of_a_stage_exists(self) -> None:
+        for path in {path for part in SUITE for path in part.paths}:
+            self.assertTrue(subprocess.check_output(["git", "ls-files", path], cwd=CI.parent), path)
 
     def test_a_test_without_a_part_is_found(self) -> None:
         tests = {"tests": ["SoakIT", "NewIT"], "guests": ["nvme", "resync"]}
