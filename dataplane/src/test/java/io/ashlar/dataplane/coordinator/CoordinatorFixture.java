@@ -410,7 +410,9 @@ final class CoordinatorFixture implements CoordinatorPort {
                         List.of(row),
                         Map.of(A, location(A), B, location(B), C, location(C)),
                         Map.of(),
-                        snapshots));
+                        snapshots,
+                        List.of(),
+                        false));
     }
 
     /** The snapshot commands sent to the metadata group since the last call. */

@@ -37,7 +37,13 @@ final class MirrorLabelsTest {
         Lineage lineage =
                 new MirrorLabels(
                                 new VolumeView(
-                                        volume, List.of(), Map.of(), Map.of(), List.of(kept)))
+                                        volume,
+                                        List.of(),
+                                        Map.of(),
+                                        Map.of(),
+                                        List.of(kept),
+                                        List.of(),
+                                        false))
                         .lineage(0)
                         .orElseThrow();
 

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.metadata.model.LossHistory;
+import io.ashlar.metadata.model.FlushedPosition;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -98,14 +100,19 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
                         0,
                         List.of(),
                         0,
-                        List.of());
+                        List.of(),
+                        FlushedPosition.NONE,
+                        List.of(),
+                        LossHistory.NONE,
+                        Optional.empty());
         Map<MirrorId, LocationRow> locations = new HashMap<>();
         for (MirrorId mirror : extent.mirrors()) {
             DeviceId device = new DeviceId(new UUID(0, mirror.value()));
             locations.put(mirror, new LocationRow(mirror, EXTENT, server(mirror), device));
         }
         VolumeRow volume = TestValues.volume(extent, 1 << 20, new VolumePolicy(3, 1));
-        return new VolumeView(volume, List.of(extent), locations, Map.of(), snapshots);
+        return new VolumeView(
+                volume, List.of(extent), locations, Map.of(), snapshots, List.of(), false);
     }
 
     private void read(long offset, int length) {
@@ -257,7 +264,9 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
                         List.of(extent.withInSync(extent.mirrors())),
                         small.locations(),
                         Map.of(),
-                        List.of(large));
+                        List.of(large),
+                        List.of(),
+                        false);
         return new SnapshotReader(view, large, new ServerId("other"), NUMBER, this);
     }
 

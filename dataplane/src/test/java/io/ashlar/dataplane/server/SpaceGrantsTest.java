@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server;
 
+import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,7 +55,13 @@ class SpaceGrantsTest {
         cluster.accepted(new Command.StartRewrite(row, 0, false));
         RewriteProgress progress =
                 new RewriteProgress(
-                        1, RewriteProgress.Phase.WRITING, undo, List.of(1L << 40), List.of(0L), "");
+                        1,
+                        RewriteProgress.Phase.WRITING,
+                        undo,
+                        List.of(1L << 40),
+                        List.of(0L),
+                        "",
+                        Optional.empty());
         cluster.accepted(new Command.UpdateRewrite(volume, id, progress, List.of()));
         return new Command.EndRewrite(volume, id, RewriteRow.End.FINISHED);
     }

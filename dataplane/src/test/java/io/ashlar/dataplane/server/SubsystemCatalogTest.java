@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server;
 
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -84,7 +85,13 @@ class SubsystemCatalogTest {
     private SubsystemNqn create(String name, int blockBytes) {
         Command create =
                 new Command.CreateVolume(
-                        UUID.randomUUID(), name, 1 << 20, 0, new VolumePolicy(3, 1), blockBytes);
+                        UUID.randomUUID(),
+                        name,
+                        1 << 20,
+                        0,
+                        new VolumePolicy(3, 1),
+                        blockBytes,
+                        Map.of());
         VolumeId id = ((Answer.Volume) cluster.accepted(create)).view().volume().id();
         ClusterId own =
                 ((Answer.Status) cluster.client().ask(new Query.ShowStatus(true))).cluster();

@@ -129,7 +129,9 @@ final class MetadataBugs {
                     v.extents().stream().map(this::other).toList(),
                     v.locations(),
                     v.servers(),
-                    v.snapshots());
+                    v.snapshots(),
+                    List.of(),
+                    false);
         }
     }
 
@@ -171,7 +173,8 @@ final class MetadataBugs {
                         row.extents(),
                         policy,
                         row.lease());
-        return new VolumeView(other, v.extents(), v.locations(), v.servers(), v.snapshots());
+        return new VolumeView(
+                other, v.extents(), v.locations(), v.servers(), v.snapshots(), List.of(), false);
     }
 
     static final class NoMinimum extends OtherRows {

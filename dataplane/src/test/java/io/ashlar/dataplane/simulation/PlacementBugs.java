@@ -78,7 +78,12 @@ final class PlacementBugs {
                             on.mirrors().stream()
                                     .filter(m -> !retiring.getOrDefault(m, false))
                                     .toList(),
-                            on.knownMirrors())
+                            on.knownMirrors(),
+                            Map.of(),
+                            KnownIds.NONE,
+                            0,
+                            0,
+                            Map.of())
                     : answer;
         }
     }
@@ -95,7 +100,8 @@ final class PlacementBugs {
             }
             List<MirrorId> old = before.getOrDefault(query, on.mirrors());
             before.put(query, on.mirrors());
-            return new Answer.MirrorsOn(old, KnownIds.below(Long.MAX_VALUE));
+            return new Answer.MirrorsOn(
+                    old, KnownIds.below(Long.MAX_VALUE), Map.of(), KnownIds.NONE, 0, 0, Map.of());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.simulation;
 
+import java.util.Optional;
+import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.metadata.api.Answer;
@@ -40,7 +42,9 @@ final class RollbackBugs {
                     r.planVersion(),
                     r.overrides(),
                     FlushedPosition.NONE,
-                    r.rolledBack());
+                    r.rolledBack(),
+                    LossHistory.NONE,
+                    Optional.empty());
         }
 
         @Override

@@ -111,7 +111,8 @@ final class SnapshotBugs {
                             Map.of(),
                             KnownIds.below(Long.MAX_VALUE),
                             placed.snapshotsEnded(),
-                            placed.mirrorsGone())
+                            placed.mirrorsGone(),
+                            Map.of())
                     : answer;
         }
     }

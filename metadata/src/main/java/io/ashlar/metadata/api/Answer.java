@@ -187,14 +187,9 @@ public sealed interface Answer {
     record Volumes(List<VolumeRow> volumes, List<VolumeHealth> health, String next)
             implements Answer {
 
-        /** Creates a complete list. */
-        public Volumes(List<VolumeRow> volumes, List<VolumeHealth> health) {
-            this(volumes, health, "");
-        }
-
         /** Creates a complete list without health. */
         public Volumes(List<VolumeRow> volumes) {
-            this(volumes, List.of());
+            this(volumes, List.of(), "");
         }
 
         /** Returns the health of the volume at this index, if it was requested. */
@@ -232,11 +227,6 @@ public sealed interface Answer {
                     .toList();
         }
 
-        /** Creates an answer without reports and problems. */
-        public Servers(List<ServerRow> servers, List<DeviceRow> devices, List<Usage> usage) {
-            this(servers, devices, usage, Map.of(), List.of());
-        }
-
         /** Copies the map. */
         public Servers {
             reports = Map.copyOf(reports);
@@ -270,52 +260,6 @@ public sealed interface Answer {
             List<Reconnect> reconnects,
             Optional<Notice> notice)
             implements Answer {
-
-        /** Creates an answer without a notice. */
-        public Heard(
-                boolean registered,
-                Duration sessionTerm,
-                List<Handover> handovers,
-                long copyBytesPerSecond,
-                String warning,
-                List<VolumeId> snapshots,
-                List<Reconnect> reconnects) {
-            this(
-                    registered,
-                    sessionTerm,
-                    handovers,
-                    copyBytesPerSecond,
-                    warning,
-                    snapshots,
-                    reconnects,
-                    Optional.empty());
-        }
-
-        /** Creates an answer without a warning. */
-        public Heard(
-                boolean registered,
-                Duration sessionTerm,
-                List<Handover> handovers,
-                long copyBytesPerSecond) {
-            this(registered, sessionTerm, handovers, copyBytesPerSecond, "");
-        }
-
-        /** Creates an answer without snapshots or reconnects. */
-        public Heard(
-                boolean registered,
-                Duration sessionTerm,
-                List<Handover> handovers,
-                long copyBytesPerSecond,
-                String warning) {
-            this(
-                    registered,
-                    sessionTerm,
-                    handovers,
-                    copyBytesPerSecond,
-                    warning,
-                    List.of(),
-                    List.of());
-        }
 
         /** Copies the lists. */
         public Heard {
@@ -391,35 +335,18 @@ public sealed interface Answer {
             Map<VolumeId, Set<SnapshotId>> ended)
             implements Answer {
 
-        /** Creates an answer that is not incremental. */
-        public MirrorsOn(
-                List<MirrorId> mirrors,
-                KnownIds knownMirrors,
-                Map<VolumeId, Set<SnapshotId>> snapshots,
-                KnownIds knownSnapshots,
-                long snapshotsEnded,
-                long mirrorsGone) {
-            this(
-                    mirrors,
-                    knownMirrors,
-                    snapshots,
-                    knownSnapshots,
-                    snapshotsEnded,
-                    mirrorsGone,
-                    Map.of());
-        }
-
-        /** Creates an answer that lists only mirrors. */
-        public MirrorsOn(List<MirrorId> mirrors, KnownIds knownMirrors) {
-            this(mirrors, knownMirrors, Map.of(), KnownIds.NONE, 0, 0);
-        }
-
         /**
          * Returns an answer that lists nothing, because nothing was removed since the previous one.
          */
         public static MirrorsOn unchanged(long snapshotsEnded, long mirrorsGone) {
             return new MirrorsOn(
-                    List.of(), KnownIds.NONE, Map.of(), KnownIds.NONE, snapshotsEnded, mirrorsGone);
+                    List.of(),
+                    KnownIds.NONE,
+                    Map.of(),
+                    KnownIds.NONE,
+                    snapshotsEnded,
+                    mirrorsGone,
+                    Map.of());
         }
 
         /** Copies the maps. */
@@ -474,35 +401,7 @@ public sealed interface Answer {
             ClusterSettings settings,
             int volumesDegraded,
             List<Problem> problems)
-            implements Answer {
-
-        /** Creates a status without degraded volumes or problems. */
-        public Status(
-                ClusterId cluster,
-                List<String> peers,
-                String leader,
-                long appliedIndex,
-                int volumes,
-                int servers,
-                int serversAlive,
-                int extentsBelowPolicy,
-                int extentsMoving,
-                ClusterSettings settings) {
-            this(
-                    cluster,
-                    peers,
-                    leader,
-                    appliedIndex,
-                    volumes,
-                    servers,
-                    serversAlive,
-                    extentsBelowPolicy,
-                    extentsMoving,
-                    settings,
-                    0,
-                    List.of());
-        }
-    }
+            implements Answer {}
 
     /**
      * Cluster events, as {@code ashlar events} shows them, oldest first.

@@ -100,21 +100,17 @@ public sealed interface Command {
             labels = Labels.sorted(labels);
         }
 
-        /** Creates a command for a volume without labels. */
-        public CreateVolume(
-                UUID request,
-                String name,
-                long sizeBytes,
-                long extentBytes,
-                VolumePolicy policy,
-                int blockBytes) {
-            this(request, name, sizeBytes, extentBytes, policy, blockBytes, Map.of());
-        }
-
         /** Creates a command for a volume with the default block size. */
         public CreateVolume(
                 UUID request, String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
-            this(request, name, sizeBytes, extentBytes, policy, VolumeRow.DEFAULT_BLOCK_BYTES);
+            this(
+                    request,
+                    name,
+                    sizeBytes,
+                    extentBytes,
+                    policy,
+                    VolumeRow.DEFAULT_BLOCK_BYTES,
+                    Map.of());
         }
 
         /** Returns a copy with these labels. */

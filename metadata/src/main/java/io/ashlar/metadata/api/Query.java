@@ -37,14 +37,9 @@ public sealed interface Query {
             this(health, selection, false);
         }
 
-        /** Lists all volumes. */
-        public ListVolumes(boolean health) {
-            this(health, VolumeSelection.ALL);
-        }
-
         /** Lists all volumes, without their health. */
         public ListVolumes() {
-            this(false);
+            this(false, VolumeSelection.ALL);
         }
     }
 
@@ -158,19 +153,9 @@ public sealed interface Query {
     record ListMirrors(ServerId server, long snapshotsEnded, long mirrorsGone, boolean incremental)
             implements Query {
 
-        /** Requests a full list of snapshots if any was removed. */
-        public ListMirrors(ServerId server, long snapshotsEnded, long mirrorsGone) {
-            this(server, snapshotsEnded, mirrorsGone, false);
-        }
-
-        /** Requests the mirrors unconditionally. */
-        public ListMirrors(ServerId server, long snapshotsEnded) {
-            this(server, snapshotsEnded, -1);
-        }
-
         /** Requests the mirrors and the snapshots unconditionally. */
         public ListMirrors(ServerId server) {
-            this(server, -1, -1);
+            this(server, -1, -1, false);
         }
     }
 

@@ -48,27 +48,11 @@ public record Agenda(
         Map<ServerId, Long> elsewhere,
         Set<DeviceId> slow) {
 
-    /** Creates an agenda without slow devices. */
-    public Agenda(
-            Set<ServerId> called,
-            List<ServerRow> servers,
-            long serversSince,
-            long ended,
-            long snapshotsEnded,
-            Map<ServerId, Long> elsewhere) {
-        this(called, servers, serversSince, ended, snapshotsEnded, elsewhere, Set.of());
-    }
-
     /**
      * A volume with more extents than this is assumed to be on every server, because finding its
      * servers would cost more than notifying all of them.
      */
     private static final int MAX_EXTENTS = 64;
-
-    /** Creates an agenda in which every server is notified of every removed mirror or snapshot. */
-    public Agenda(Set<ServerId> called, List<ServerRow> servers, long serversSince, long ended) {
-        this(called, servers, serversSince, ended, -1, Map.of());
-    }
 
     /** The inputs of an agenda. A cached agenda stays valid while they are unchanged. */
     public record Basis(

@@ -42,21 +42,12 @@ public record Observed(
         underWay = Map.copyOf(underWay);
     }
 
-    /** Creates observations without the time. */
-    public Observed(
-            Map<ServerId, ServerReport> reports,
-            Set<ServerId> cutOff,
-            Map<String, Integer> levels,
-            Map<DeviceId, Usage> underWay) {
-        this(reports, cutOff, levels, underWay, 0);
-    }
-
     /** Creates observations without the time or creations in flight. */
     public Observed(
             Map<ServerId, ServerReport> reports,
             Set<ServerId> cutOff,
             Map<String, Integer> levels) {
-        this(reports, cutOff, levels, Map.of());
+        this(reports, cutOff, levels, Map.of(), 0);
     }
 
     /** Returns a copy whose reports carry these impairments. */

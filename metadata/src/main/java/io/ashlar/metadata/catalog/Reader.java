@@ -212,7 +212,8 @@ public final class Reader {
                         CopyBudgetRule.share(tables, group.observed().reports(), h.server()),
                         warning,
                         CoordinatorWork.withPlannedSnapshots(tables, h.server()),
-                        List.of());
+                        List.of(),
+                        Optional.empty());
             }
         };
     }
@@ -293,7 +294,9 @@ public final class Reader {
                     0,
                     0,
                     0,
-                    tables.cluster().settings());
+                    tables.cluster().settings(),
+                    0,
+                    List.of());
         }
         List<ServerRow> servers = tables.servers().rows();
         Problems problems = new Problems(tables, group.view());

@@ -333,17 +333,6 @@ public sealed interface Event {
             VolumeId volume, Lease expected, boolean snapshots, boolean keepSnapshots, String name)
             implements Event {
 
-        /** Creates an event for a volume with any name. */
-        public VolumeDeleted(
-                VolumeId volume, Lease expected, boolean snapshots, boolean keepSnapshots) {
-            this(volume, expected, snapshots, keepSnapshots, "");
-        }
-
-        /** Creates an event that keeps no snapshots. */
-        public VolumeDeleted(VolumeId volume, Lease expected, boolean snapshots) {
-            this(volume, expected, snapshots, false);
-        }
-
         @Override
         public int level() {
             return keepSnapshots ? Feature.RETAINED_SNAPSHOTS.peerLevel() : Event.super.level();
@@ -393,12 +382,6 @@ public sealed interface Event {
         /** Copies the list. */
         public SnapshotTaken {
             cuts = List.copyOf(cuts);
-        }
-
-        /** Creates the event for a snapshot that keeps its planned size. */
-        public SnapshotTaken(
-                VolumeId volume, SnapshotId snapshot, long epoch, List<ExtentCut> cuts) {
-            this(volume, snapshot, epoch, cuts, 0);
         }
 
         @Override

@@ -32,17 +32,14 @@ public record ClusterRow(
     /** The row before the cluster is formed. */
     public static final ClusterRow UNFORMED =
             new ClusterRow(
-                    Optional.empty(), Counters.FIRST, ClusterSettings.DEFAULT, 0, SparedIds.NONE);
-
-    /** Creates a row with the balancer enabled. */
-    public ClusterRow(
-            Optional<ClusterId> id,
-            Counters next,
-            ClusterSettings settings,
-            long snapshotsEnded,
-            SparedIds spared) {
-        this(id, next, settings, snapshotsEnded, spared, true, 0, false);
-    }
+                    Optional.empty(),
+                    Counters.FIRST,
+                    ClusterSettings.DEFAULT,
+                    0,
+                    SparedIds.NONE,
+                    true,
+                    0,
+                    false);
 
     /** Returns a copy with the balancer enabled or disabled, which ends {@link #rebuilt}. */
     public ClusterRow withBalancerEnabled(boolean enabled) {

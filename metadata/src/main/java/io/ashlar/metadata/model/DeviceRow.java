@@ -59,12 +59,6 @@ public record DeviceRow(
                 false);
     }
 
-    /** Creates a row without a generation. */
-    public DeviceRow(
-            DeviceId id, ServerId server, String path, long capacityBytes, DeviceState state) {
-        this(id, server, path, capacityBytes, state, DeviceGeneration.NONE);
-    }
-
     /** Returns a copy with this state. */
     public DeviceRow withState(DeviceState next) {
         return copy(row -> row.state = next);

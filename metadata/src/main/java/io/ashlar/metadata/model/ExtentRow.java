@@ -97,111 +97,25 @@ public record ExtentRow(
         }
     }
 
-    /** Creates a row without a move. */
-    public ExtentRow(
-            ExtentId id,
-            VolumeId volume,
-            int index,
-            List<MirrorId> mirrors,
-            List<MirrorId> inSync,
-            long setVersion,
-            List<EpochStart> history,
-            long lossyActivations,
-            long lossesTold,
-            List<MirrorId> retiring,
-            long planVersion,
-            List<OverrideRecord> overrides,
-            FlushedPosition flushed,
-            List<MirrorId> rolledBack,
-            LossHistory losses) {
-        this(
-                id,
-                volume,
-                index,
-                mirrors,
-                inSync,
-                setVersion,
-                history,
-                lossyActivations,
-                lossesTold,
-                retiring,
-                planVersion,
-                overrides,
-                flushed,
-                rolledBack,
-                losses,
-                Optional.empty());
-    }
-
-    /** Creates a row without a loss history. */
-    public ExtentRow(
-            ExtentId id,
-            VolumeId volume,
-            int index,
-            List<MirrorId> mirrors,
-            List<MirrorId> inSync,
-            long setVersion,
-            List<EpochStart> history,
-            long lossyActivations,
-            long lossesTold,
-            List<MirrorId> retiring,
-            long planVersion,
-            List<OverrideRecord> overrides,
-            FlushedPosition flushed,
-            List<MirrorId> rolledBack) {
-        this(
-                id,
-                volume,
-                index,
-                mirrors,
-                inSync,
-                setVersion,
-                history,
-                lossyActivations,
-                lossesTold,
-                retiring,
-                planVersion,
-                overrides,
-                flushed,
-                rolledBack,
-                LossHistory.NONE);
-    }
-
-    /** Creates a row without a flushed position or rolled-back mirrors. */
-    public ExtentRow(
-            ExtentId id,
-            VolumeId volume,
-            int index,
-            List<MirrorId> mirrors,
-            List<MirrorId> inSync,
-            long setVersion,
-            List<EpochStart> history,
-            long lossyActivations,
-            long lossesTold,
-            List<MirrorId> retiring,
-            long planVersion,
-            List<OverrideRecord> overrides) {
-        this(
-                id,
-                volume,
-                index,
-                mirrors,
-                inSync,
-                setVersion,
-                history,
-                lossyActivations,
-                lossesTold,
-                retiring,
-                planVersion,
-                overrides,
-                FlushedPosition.NONE,
-                List.of());
-    }
-
     /** Returns the row of a new extent. All mirrors are in sync, because all contain only zeros. */
     public static ExtentRow born(ExtentId id, VolumeId volume, int index, List<MirrorId> mirrors) {
         return new ExtentRow(
-                id, volume, index, mirrors, mirrors, 1, List.of(), 0, 0, List.of(), 0, List.of());
+                id,
+                volume,
+                index,
+                mirrors,
+                mirrors,
+                1,
+                List.of(),
+                0,
+                0,
+                List.of(),
+                0,
+                List.of(),
+                FlushedPosition.NONE,
+                List.of(),
+                LossHistory.NONE,
+                Optional.empty());
     }
 
     /** Whether writes may have been lost without clients being told yet. */

@@ -63,25 +63,16 @@ public record RewriteProgress(
         }
     }
 
-    /** Creates a state without a checkpoint. */
-    public RewriteProgress(
-            long version,
-            Phase phase,
-            Undo undo,
-            List<Long> reserved,
-            List<Long> written,
-            String failure) {
-        this(version, phase, undo, reserved, written, failure, Optional.empty());
-    }
-
     /** Returns a state from which the copy starts again. */
     public RewriteProgress withoutCheckpoint() {
-        return new RewriteProgress(version, phase, undo, reserved, written, failure);
+        return new RewriteProgress(
+                version, phase, undo, reserved, written, failure, Optional.empty());
     }
 
     /** Returns the state of a new rewrite. */
     public static RewriteProgress preparing(Undo undo) {
-        return new RewriteProgress(0, Phase.PREPARING, undo, List.of(), List.of(), "");
+        return new RewriteProgress(
+                0, Phase.PREPARING, undo, List.of(), List.of(), "", Optional.empty());
     }
 
     /** Whether the volume may have a mixture of its previous and its new content. */

@@ -67,7 +67,27 @@ public record ServerLoad(
     public static final int MAX_UNREADABLE = 64;
 
     /** The load of a server that reports none. */
-    public static final ServerLoad NONE = new ServerLoad(List.of(), List.of(), false, List.of());
+    public static final ServerLoad NONE =
+            new ServerLoad(
+                    List.of(),
+                    List.of(),
+                    false,
+                    List.of(),
+                    SpaceDemand.NONE,
+                    Optional.empty(),
+                    List.of(),
+                    Optional.empty(),
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    false,
+                    Optional.empty(),
+                    HostKeyStatus.NONE,
+                    false,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Impairments.NONE,
+                    List.of());
 
     /**
      * The requests that a device has completed since the previous report.
@@ -89,34 +109,6 @@ public record ServerLoad(
         stalled = List.copyOf(stalled);
         growth = List.copyOf(growth);
         kubernetes = List.copyOf(kubernetes);
-    }
-
-    /** Creates a load without a demand for space. */
-    public ServerLoad(
-            List<DeviceLatency> devices,
-            List<MirrorSize> mirrors,
-            boolean copying,
-            List<UnreadableRange> unreadable) {
-        this(
-                devices,
-                mirrors,
-                copying,
-                unreadable,
-                SpaceDemand.NONE,
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                HostKeyStatus.NONE,
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                Impairments.NONE,
-                List.of());
     }
 
     /** Returns a copy with these latencies. */

@@ -127,38 +127,9 @@ public record ServerReport(
         masterKeys = Set.copyOf(masterKeys);
     }
 
-    /** Creates a report without a load. */
-    public ServerReport(
-            String version,
-            List<Unreached> unreached,
-            List<DeviceSpace> devices,
-            List<Long> reconnected,
-            List<VolumeUse> volumes,
-            int abilities,
-            Set<MasterId> masterKeys) {
-        this(
-                version,
-                unreached,
-                devices,
-                reconnected,
-                volumes,
-                abilities,
-                masterKeys,
-                ServerLoad.NONE);
-    }
-
     /** Creates a report with only the version, reachability and device space. */
     public ServerReport(String version, List<Unreached> unreached, List<DeviceSpace> devices) {
-        this(version, unreached, devices, List.of());
-    }
-
-    /** Creates a report without volumes, feature level or master keys. */
-    public ServerReport(
-            String version,
-            List<Unreached> unreached,
-            List<DeviceSpace> devices,
-            List<Long> reconnected) {
-        this(version, unreached, devices, reconnected, List.of(), 0, Set.of());
+        this(version, unreached, devices, List.of(), List.of(), 0, Set.of(), ServerLoad.NONE);
     }
 
     /** Returns a copy with this feature level. */

@@ -31,29 +31,6 @@ public record ServerRow(
         boolean draining,
         Optional<MaintenanceWindow> maintenance,
         Optional<NvmePort> nvme) {
-    /** Creates the row of a server that does not listen for NVMe. */
-    public ServerRow(
-            ServerId id,
-            UUID identity,
-            String zone,
-            HostPort peerAddress,
-            HostPort nbdAddress,
-            ServerState state,
-            long nonce,
-            boolean draining,
-            Optional<MaintenanceWindow> maintenance) {
-        this(
-                id,
-                identity,
-                zone,
-                peerAddress,
-                nbdAddress,
-                state,
-                nonce,
-                draining,
-                maintenance,
-                Optional.empty());
-    }
 
     /** Creates the row of a server that is not in maintenance mode. */
     public ServerRow(
@@ -65,7 +42,17 @@ public record ServerRow(
             ServerState state,
             long nonce,
             boolean draining) {
-        this(id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, Optional.empty());
+        this(
+                id,
+                identity,
+                zone,
+                peerAddress,
+                nbdAddress,
+                state,
+                nonce,
+                draining,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Whether the server has a maintenance window that has not expired. */

@@ -41,34 +41,6 @@ public record SnapshotRow(
         long schedule,
         Publications publications) {
 
-    /** Creates a snapshot that is not published. */
-    public SnapshotRow(
-            SnapshotId id,
-            VolumeId volume,
-            String name,
-            long sizeBytes,
-            long atMillis,
-            List<ExtentCut> cuts,
-            Optional<Origin> origin,
-            int heirs,
-            boolean deleted,
-            Optional<SnapshotGroup> group,
-            long schedule) {
-        this(
-                id,
-                volume,
-                name,
-                sizeBytes,
-                atMillis,
-                cuts,
-                origin,
-                heirs,
-                deleted,
-                group,
-                schedule,
-                Publications.NONE);
-    }
-
     /** Creates a manual snapshot without a parent, clones or a group. */
     public SnapshotRow(
             SnapshotId id,
@@ -88,7 +60,8 @@ public record SnapshotRow(
                 0,
                 false,
                 Optional.empty(),
-                0);
+                0,
+                Publications.NONE);
     }
 
     /** Copies the list. */

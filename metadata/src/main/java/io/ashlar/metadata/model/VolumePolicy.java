@@ -44,12 +44,7 @@ public record VolumePolicy(
 
     /** Creates a policy without encryption. */
     public VolumePolicy(int mirrors, int minInSync, VolumeLimits limits) {
-        this(mirrors, minInSync, limits, Optional.empty());
-    }
-
-    /** Creates a policy without placement rules, and with the default minimum of copies. */
-    public VolumePolicy(int mirrors, int minInSync, VolumeLimits limits, Optional<WrappedKey> key) {
-        this(mirrors, minInSync, limits, key, Optional.empty(), false, 0, false);
+        this(mirrors, minInSync, limits, Optional.empty(), Optional.empty(), false, 0, false);
     }
 
     /**

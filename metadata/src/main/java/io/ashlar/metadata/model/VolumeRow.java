@@ -55,95 +55,6 @@ public record VolumeRow(
     /** The default logical block size. */
     public static final int DEFAULT_BLOCK_BYTES = 512;
 
-    /** Creates a volume with the default block size. */
-    public VolumeRow(
-            VolumeId id,
-            String name,
-            long sizeBytes,
-            long extentBytes,
-            List<ExtentId> extents,
-            VolumePolicy policy,
-            Lease lease,
-            long grownIn,
-            Optional<Origin> origin,
-            boolean deleted,
-            Publications publications,
-            boolean flattening,
-            boolean trimmed) {
-        this(
-                id,
-                name,
-                sizeBytes,
-                extentBytes,
-                extents,
-                policy,
-                lease,
-                grownIn,
-                origin,
-                deleted,
-                publications,
-                flattening,
-                trimmed,
-                DEFAULT_BLOCK_BYTES,
-                Map.of(),
-                List.of());
-    }
-
-    /** Creates a volume that is neither being flattened nor trimmed. */
-    public VolumeRow(
-            VolumeId id,
-            String name,
-            long sizeBytes,
-            long extentBytes,
-            List<ExtentId> extents,
-            VolumePolicy policy,
-            Lease lease,
-            long grownIn,
-            Optional<Origin> origin,
-            boolean deleted,
-            Publications publications) {
-        this(
-                id,
-                name,
-                sizeBytes,
-                extentBytes,
-                extents,
-                policy,
-                lease,
-                grownIn,
-                origin,
-                deleted,
-                publications,
-                false,
-                false);
-    }
-
-    /** Creates a volume that is not published. */
-    public VolumeRow(
-            VolumeId id,
-            String name,
-            long sizeBytes,
-            long extentBytes,
-            List<ExtentId> extents,
-            VolumePolicy policy,
-            Lease lease,
-            long grownIn,
-            Optional<Origin> origin,
-            boolean deleted) {
-        this(
-                id,
-                name,
-                sizeBytes,
-                extentBytes,
-                extents,
-                policy,
-                lease,
-                grownIn,
-                origin,
-                deleted,
-                Publications.NONE);
-    }
-
     /** Creates a volume that has never grown and is not a clone. */
     public VolumeRow(
             VolumeId id,
@@ -153,7 +64,23 @@ public record VolumeRow(
             List<ExtentId> extents,
             VolumePolicy policy,
             Lease lease) {
-        this(id, name, sizeBytes, extentBytes, extents, policy, lease, 0, Optional.empty(), false);
+        this(
+                id,
+                name,
+                sizeBytes,
+                extentBytes,
+                extents,
+                policy,
+                lease,
+                0,
+                Optional.empty(),
+                false,
+                Publications.NONE,
+                false,
+                false,
+                DEFAULT_BLOCK_BYTES,
+                Map.of(),
+                List.of());
     }
 
     /** Copies the collections, and checks the block size. */

@@ -30,34 +30,13 @@ public record VolumeView(
         List<ExtentCut> originCuts,
         boolean copiesOrigin) {
 
-    /** Creates the view of a volume that need not copy a parent's data. */
-    public VolumeView(
-            VolumeRow volume,
-            List<ExtentRow> extents,
-            Map<MirrorId, LocationRow> locations,
-            Map<ServerId, ServerRow> servers,
-            List<SnapshotRow> snapshots,
-            List<ExtentCut> originCuts) {
-        this(volume, extents, locations, servers, snapshots, originCuts, false);
-    }
-
-    /** Creates a view without the snapshot points of a parent. */
-    public VolumeView(
-            VolumeRow volume,
-            List<ExtentRow> extents,
-            Map<MirrorId, LocationRow> locations,
-            Map<ServerId, ServerRow> servers,
-            List<SnapshotRow> snapshots) {
-        this(volume, extents, locations, servers, snapshots, List.of());
-    }
-
     /** Creates the view of a volume without snapshots. */
     public VolumeView(
             VolumeRow volume,
             List<ExtentRow> extents,
             Map<MirrorId, LocationRow> locations,
             Map<ServerId, ServerRow> servers) {
-        this(volume, extents, locations, servers, List.of());
+        this(volume, extents, locations, servers, List.of(), List.of(), false);
     }
 
     /** Copies the collections. */

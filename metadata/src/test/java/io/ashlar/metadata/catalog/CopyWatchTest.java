@@ -77,7 +77,8 @@ class CopyWatchTest extends CatalogFixture {
                         List.of(),
                         use,
                         ServerReport.ABILITIES,
-                        Set.of()));
+                        Set.of(),
+                        ServerLoad.NONE));
     }
 
     @Test

@@ -49,7 +49,7 @@ class IdleCostTest {
                             new Query.Heartbeat(server(n), 1),
                             new Query.ListNeglected(server(n)),
                             new Query.ListReplanned(server(n)),
-                            new Query.ListMirrors(server(n), 0, 0),
+                            new Query.ListMirrors(server(n), 0, 0, false),
                             new Query.ListServers())) {
                 Reader.answer(tables.view(), GROUP, query);
             }

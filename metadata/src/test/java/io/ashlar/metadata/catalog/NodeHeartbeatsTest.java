@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ServerLoad;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.id.ServerId;
@@ -30,7 +31,15 @@ class NodeHeartbeatsTest {
         ServerReport.VolumeUse use =
                 new ServerReport.VolumeUse(volume, 0, 0, readBytes, writtenBytes, 0, 0, 0);
         ServerReport report =
-                new ServerReport("", List.of(), List.of(), List.of(), List.of(use), 0, Set.of());
+                new ServerReport(
+                        "",
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(use),
+                        0,
+                        Set.of(),
+                        ServerLoad.NONE);
         nodes.heard(new Query.Heartbeat(new ServerId("s1"), 1, report), at * SECOND);
     }
 

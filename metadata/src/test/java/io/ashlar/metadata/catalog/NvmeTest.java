@@ -474,7 +474,7 @@ class NvmeTest extends CatalogFixture {
 
     private static Command create(String name, long size, int blockBytes) {
         return new Command.CreateVolume(
-                UUID.randomUUID(), name, size, 0, new VolumePolicy(3, 1), blockBytes);
+                UUID.randomUUID(), name, size, 0, new VolumePolicy(3, 1), blockBytes, Map.of());
     }
 
     @Test

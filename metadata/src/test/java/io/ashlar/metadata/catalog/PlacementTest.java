@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.DeviceGeneration;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.assertRefused;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
@@ -243,7 +244,13 @@ class PlacementTest extends CatalogFixture {
             tables.devices()
                     .put(
                             device(n),
-                            new DeviceRow(device(n), server(n), "/", 15 * TIB, DeviceState.ONLINE));
+                            new DeviceRow(
+                                    device(n),
+                                    server(n),
+                                    "/",
+                                    15 * TIB,
+                                    DeviceState.ONLINE,
+                                    DeviceGeneration.NONE));
         }
         Placement placement = Placement.over(tables, Set.of(), Map.of());
         placement.place("db", PLAIN, EXTENT);

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.api.VolumeSelection;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
@@ -24,7 +25,7 @@ class ProblemsTest extends CatalogFixture {
     }
 
     private List<VolumeHealth> health() {
-        return list(new Query.ListVolumes(true)).health();
+        return list(new Query.ListVolumes(true, VolumeSelection.ALL)).health();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ServerLoad;
+import java.util.Set;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
@@ -72,7 +74,16 @@ final class ReconnectsTest {
     }
 
     private void say(int server, List<Long> reconnected) {
-        ServerReport report = new ServerReport("1", List.of(), List.of(), reconnected);
+        ServerReport report =
+                new ServerReport(
+                        "1",
+                        List.of(),
+                        List.of(),
+                        reconnected,
+                        List.of(),
+                        0,
+                        Set.of(),
+                        ServerLoad.NONE);
         catalog.ask(new Query.Heartbeat(server(server), 1, report));
     }
 }

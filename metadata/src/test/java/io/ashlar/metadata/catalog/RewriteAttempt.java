@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import java.util.Optional;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteProgress;
@@ -68,7 +69,8 @@ final class RewriteAttempt {
                         RewriteProgress.Undo.SNAPSHOT,
                         List.of(reserved),
                         List.of(written),
-                        failure),
+                        failure,
+                        Optional.empty()),
                 List.of(reserved - written));
     }
 

@@ -100,7 +100,7 @@ class SnapshotCostTest {
             }
             storage.counter.rows();
 
-            Answer.MirrorsOn answer = cluster.ask(new Query.ListMirrors(server(n), 0, 0));
+            Answer.MirrorsOn answer = cluster.ask(new Query.ListMirrors(server(n), 0, 0, false));
 
             assertEquals(own, answer.snapshots());
             assertTrue(answer.knownSnapshots().any());

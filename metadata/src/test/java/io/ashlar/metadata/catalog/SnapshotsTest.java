@@ -333,6 +333,7 @@ class SnapshotsTest extends CatalogFixture {
 
     private Answer.MirrorsOn mirrorsOn(int n, long known) {
         return assertInstanceOf(
-                Answer.MirrorsOn.class, catalog.ask(new Query.ListMirrors(server(n), known)));
+                Answer.MirrorsOn.class,
+                catalog.ask(new Query.ListMirrors(server(n), known, -1, false)));
     }
 }

@@ -62,7 +62,7 @@ class VolumeListsTest extends CatalogFixture {
     @Test
     void eachSelectionIsWhatFiltersTheWholeList() {
         Random random = new Random(7);
-        Answer.Volumes all = list(new Query.ListVolumes(true));
+        Answer.Volumes all = list(new Query.ListVolumes(true, VolumeSelection.ALL));
         for (int round = 0; round < 40; round++) {
             VolumeSelection wanted =
                     new VolumeSelection(
@@ -111,7 +111,9 @@ class VolumeListsTest extends CatalogFixture {
 
     @Test
     void aGroupThatKnowsNoSelectionsIsUnderstood() {
-        VolumePages old = new VolumePages(query -> list(new Query.ListVolumes(query.health())));
+        VolumePages old =
+                new VolumePages(
+                        query -> list(new Query.ListVolumes(query.health(), VolumeSelection.ALL)));
         assertEquals(names, names(old.all(false)));
         VolumeSelection wanted = new VolumeSelection("db-", Optional.empty(), "", 3);
         assertEquals(names(pages.all(true, wanted)), names(old.all(true, wanted)));

@@ -209,7 +209,8 @@ class VolumeTest extends CatalogFixture {
                         Map.of(),
                         KnownIds.below(2),
                         0,
-                        0),
+                        0,
+                        Map.of()),
                 answer);
     }
 
@@ -217,7 +218,8 @@ class VolumeTest extends CatalogFixture {
     void listsMirrorsAgainOnlyWhenSomeAreGone() {
         catalog.submit(createVolume("db", GIB, 3));
         Answer.MirrorsOn all = mirrorsOn(new Query.ListMirrors(server(2)));
-        Query again = new Query.ListMirrors(server(2), all.snapshotsEnded(), all.mirrorsGone());
+        Query again =
+                new Query.ListMirrors(server(2), all.snapshotsEnded(), all.mirrorsGone(), false);
         catalog.submit(createVolume("other", GIB, 3));
         assertEquals(0, mirrorsOn(again).knownMirrors().below(), "nothing is to be dropped");
         catalog.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", false)));

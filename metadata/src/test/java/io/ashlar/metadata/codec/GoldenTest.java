@@ -397,7 +397,15 @@ class GoldenTest {
     void aNoticeHasItsBytes() {
         Reply reply =
                 new Reply.Answered(
-                        new Answer.Heard(true, Duration.ZERO, List.of(), 0)
+                        new Answer.Heard(
+                                        true,
+                                        Duration.ZERO,
+                                        List.of(),
+                                        0,
+                                        "",
+                                        List.of(),
+                                        List.of(),
+                                        Optional.empty())
                                 .with(List.of(), List.of(), Optional.of(new Notice(true, 2, 3))));
         byte[] bytes = ReplyCodec.toBytes(reply);
         assertTrue(HexFormat.of().formatHex(bytes).endsWith("d20206080110021803"));

@@ -47,11 +47,18 @@ final class ManySnapshotsTest {
                             0,
                             Optional.empty(),
                             false,
-                            Publications.NONE),
+                            Publications.NONE,
+                            false,
+                            false,
+                            VolumeRow.DEFAULT_BLOCK_BYTES,
+                            Map.of(),
+                            List.of()),
                     List.of(),
                     Map.of(),
                     Map.of(),
-                    LongStream.rangeClosed(1, 200).mapToObj(ManySnapshotsTest::snapshot).toList());
+                    LongStream.rangeClosed(1, 200).mapToObj(ManySnapshotsTest::snapshot).toList(),
+                    List.of(),
+                    false);
 
     private static SnapshotRow snapshot(long id) {
         List<ExtentCut> cuts =

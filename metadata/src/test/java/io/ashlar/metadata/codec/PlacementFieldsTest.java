@@ -1,5 +1,9 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.metadata.model.HostKeyStatus;
+import io.ashlar.metadata.model.Impairments;
+import io.ashlar.metadata.model.SpaceDemand;
+import io.ashlar.metadata.model.DeviceGeneration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.id.MirrorId;
@@ -39,7 +43,13 @@ class PlacementFieldsTest {
     @Test
     void aDeviceKeepsItsBytes() throws IOException {
         DeviceRow row =
-                new DeviceRow(Cluster.device(1), Cluster.server(1), "/", 9, DeviceState.ONLINE)
+                new DeviceRow(
+                                Cluster.device(1),
+                                Cluster.server(1),
+                                "/",
+                                9,
+                                DeviceState.ONLINE,
+                                DeviceGeneration.NONE)
                         .assigned(HDD.orElseThrow(), DeviceClass.Source.CONFIGURATION)
                         .withDraining(true);
         String golden = DEVICE_ID + "12087365727665722d311a012f200928013a0368646440014a03686464";
@@ -57,7 +67,22 @@ class PlacementFieldsTest {
                                                 Cluster.device(1), 2, 3, 4, 5)),
                                 List.of(new ServerLoad.MirrorSize(new MirrorId(6), 7)),
                                 true,
-                                List.of(new UnreadableRange(new VolumeId(8), 9, 10, true))));
+                                List.of(new UnreadableRange(new VolumeId(8), 9, 10, true)),
+                                SpaceDemand.NONE,
+                                Optional.empty(),
+                                List.of(),
+                                Optional.empty(),
+                                List.of(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                false,
+                                Optional.empty(),
+                                HostKeyStatus.NONE,
+                                false,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Impairments.NONE,
+                                List.of()));
         String golden =
                 "22310a1c"
                         + DEVICE_ID

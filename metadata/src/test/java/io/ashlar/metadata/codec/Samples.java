@@ -215,7 +215,11 @@ public final class Samples {
                     0,
                     List.of(),
                     0,
-                    List.of());
+                    List.of(),
+                    FlushedPosition.NONE,
+                    List.of(),
+                    LossHistory.NONE,
+                    Optional.empty());
     private static final SnapshotId SNAPSHOT = new SnapshotId(304);
     private static final long AT = 1_795_000_000_000L;
     private static final MaintenanceWindow WINDOW =
@@ -243,7 +247,8 @@ public final class Samples {
     static final ServerRow SERVER_ROW =
             new ServerRow(SERVER, UUID_1, "zone-a", PEER, NBD, ServerState.EXPIRED, -9, false);
     static final DeviceRow DEVICE_ROW =
-            new DeviceRow(DEVICE, SERVER, "/disk/1", 1L << 41, DeviceState.FAILED);
+            new DeviceRow(
+                    DEVICE, SERVER, "/disk/1", 1L << 41, DeviceState.FAILED, DeviceGeneration.NONE);
     private static final KnownIds.Range SPARED = new KnownIds.Range(30, 40);
     static final List<TableRow> TABLE_ROWS =
             List.of(
@@ -255,7 +260,10 @@ public final class Samples {
                                     6,
                                     new SparedIds(
                                             List.of(SPARED),
-                                            List.of(SPARED, new KnownIds.Range(50, 60))))),
+                                            List.of(SPARED, new KnownIds.Range(50, 60))),
+                                    true,
+                                    0,
+                                    false)),
                     new TableRow.Server(SERVER_ROW),
                     new TableRow.Device(DEVICE_ROW),
                     new TableRow.Volume(VOLUME_ROW),
@@ -297,7 +305,8 @@ public final class Samples {
                             RewriteProgress.Undo.SNAPSHOT,
                             List.of(8192L, 0L),
                             List.of(4096L, 0L),
-                            "stopped"),
+                            "stopped",
+                            Optional.empty()),
                     1_795_000_000_000L);
 
     private static final CertificateRow CERTIFICATES =
@@ -491,7 +500,7 @@ public final class Samples {
                         VOLUME_ROW,
                         List.of(EXTENT_ROW),
                         List.of(LOCATION_ROW)),
-                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false),
+                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false, false, ""),
                 new Event.LeaseGranted(VOLUME, 8, HOLDER, LeaseBasis.FREE),
                 new Event.LeaseGranted(VOLUME, 8, HOLDER, LeaseBasis.EXPIRED),
                 new Event.LeaseGranted(VOLUME, 8, HOLDER, LeaseBasis.REPLACED),
@@ -523,14 +532,14 @@ public final class Samples {
                         List.of(LOCATION_ROW)),
                 new Event.ServerRemoved(SERVER, -9),
                 new Event.DeviceRemoved(SERVER, DEVICE),
-                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), true),
+                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), true, false, ""),
                 new Event.SnapshotsPlanned(
                         UUID_1,
                         new Counters(304, 302, 303),
                         List.of(
                                 new SnapshotRow(
                                         SNAPSHOT, VOLUME, "monday", 1L << 40, AT, List.of()))),
-                new Event.SnapshotTaken(VOLUME, SNAPSHOT, 9, List.of(CUT)),
+                new Event.SnapshotTaken(VOLUME, SNAPSHOT, 9, List.of(CUT), 0),
                 new Event.SnapshotDeleted(VOLUME, SNAPSHOT),
                 new Event.SnapshotsPlanned(
                         UUID_1, new Counters(304, 302, 303), List.of(INHERITED_SNAPSHOT)),
@@ -592,7 +601,7 @@ public final class Samples {
                 new Event.DeviceDraining(DEVICE, true),
                 new Event.BalancerSwitched(false),
                 new Event.DeviceSlowChanged(DEVICE, true, "200 ms"),
-                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false, true),
+                new Event.VolumeDeleted(VOLUME, new Lease(9, Optional.empty()), false, true, ""),
                 new Event.NvmeAdvertised(HOLDER, Optional.of(NVME.address())),
                 new Event.NvmeAdvertised(HOLDER, Optional.empty()),
                 new Event.SnapshotPublished(VOLUME, SNAPSHOT, HOSTS),
@@ -816,7 +825,7 @@ public final class Samples {
                 new Command.SetDeviceSlow(DEVICE, true, "200 ms"),
                 new Command.DeleteVolume("db", false, false, true),
                 new Command.AdvertiseNvme(HOLDER, Optional.of(NVME.address())),
-                new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY, 4096),
+                new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY, 4096, Map.of()),
                 new Command.RenameVolume("db", "old", true),
                 new Command.SetLabels("db", LABELS, Set.of("y", "x")),
                 new Command.CreateToken("ci", "ab", Role.ADMIN, "ci-", QUOTA, Duration.ofDays(90)),
@@ -992,7 +1001,8 @@ public final class Samples {
                     List.of(),
                     List.of(new ServerReport.VolumeUse("db", 1, 2, 3, 4, 5, 6, 7)),
                     0,
-                    Set.of());
+                    Set.of(),
+                    ServerLoad.NONE);
 
     private static final Problem PROBLEM =
             new Problem(Problem.UNREACHABLE, "server-2", "nobody reaches server-2");
@@ -1024,10 +1034,10 @@ public final class Samples {
                 new Ask.Of(new Query.WantHandover("db", Optional.empty())),
                 new Ask.Of(new Query.ListReplanned(SERVER)),
                 new Ask.Abilities(),
-                new Ask.Of(new Query.ListVolumes(true)),
+                new Ask.Of(new Query.ListVolumes(true, VolumeSelection.ALL)),
                 new Ask.Of(new Query.ListServers(true)),
                 new Ask.Of(new Query.Heartbeat(SERVER, -9, REPORT)),
-                new Ask.Of(new Query.ListMirrors(SERVER, 5)),
+                new Ask.Of(new Query.ListMirrors(SERVER, 5, -1, false)),
                 new Ask.Of(
                         new Query.Heartbeat(
                                 SERVER,
@@ -1038,14 +1048,22 @@ public final class Samples {
                         new Query.Heartbeat(
                                 SERVER,
                                 -9,
-                                new ServerReport("1", List.of(), List.of(), List.of(-77L)))),
+                                new ServerReport(
+                                        "1",
+                                        List.of(),
+                                        List.of(),
+                                        List.of(-77L),
+                                        List.of(),
+                                        0,
+                                        Set.of(),
+                                        ServerLoad.NONE))),
                 new Ask.Of(new Query.ListSnapshots()),
                 new Ask.Of(new Query.ReadNews(-20, 100)),
                 new Ask.Of(new Query.Heartbeat(SERVER, -9, BUSY)),
                 new Ask.Of(new Query.AwaitSnapshots(SNAPSHOT, SnapshotGroup.Stage.HOLDING)),
                 new Ask.Of(new Query.ListSchedules()),
                 new Ask.Of(new Query.ShowStatus(true)),
-                new Ask.Of(new Query.ListMirrors(SERVER, 5, 6)),
+                new Ask.Of(new Query.ListMirrors(SERVER, 5, 6, false)),
                 new Ask.Of(
                         new Query.ListVolumes(
                                 true,
@@ -1199,10 +1217,31 @@ public final class Samples {
                 new Reply.Answered(new Answer.Volumes(List.of(VOLUME_ROW))),
                 new Reply.Answered(new Answer.Volumes(List.of())),
                 new Reply.Answered(
-                        new Answer.Servers(List.of(SERVER_ROW), List.of(DEVICE_ROW), List.of())),
-                new Reply.Answered(new Answer.Heard(true, Duration.ofMillis(2500), List.of(), 0)),
+                        new Answer.Servers(
+                                List.of(SERVER_ROW),
+                                List.of(DEVICE_ROW),
+                                List.of(),
+                                Map.of(),
+                                List.of())),
                 new Reply.Answered(
-                        new Answer.MirrorsOn(List.of(MIRROR, OTHER), KnownIds.below(304))),
+                        new Answer.Heard(
+                                true,
+                                Duration.ofMillis(2500),
+                                List.of(),
+                                0,
+                                "",
+                                List.of(),
+                                List.of(),
+                                Optional.empty())),
+                new Reply.Answered(
+                        new Answer.MirrorsOn(
+                                List.of(MIRROR, OTHER),
+                                KnownIds.below(304),
+                                Map.of(),
+                                KnownIds.NONE,
+                                0,
+                                0,
+                                Map.of())),
                 new Reply.Answered(
                         new Answer.Status(
                                 CLUSTER,
@@ -1214,10 +1253,20 @@ public final class Samples {
                                 3,
                                 4,
                                 0,
-                                ClusterSettings.DEFAULT)),
+                                ClusterSettings.DEFAULT,
+                                0,
+                                List.of())),
                 new Reply.Answered(HANDOVER),
                 new Reply.Answered(
-                        new Answer.Heard(true, Duration.ofMillis(2500), List.of(HANDOVER), 0)),
+                        new Answer.Heard(
+                                true,
+                                Duration.ofMillis(2500),
+                                List.of(HANDOVER),
+                                0,
+                                "",
+                                List.of(),
+                                List.of(),
+                                Optional.empty())),
                 new Reply.Answered(
                         new Answer.MembersChanged(
                                 List.of(
@@ -1238,9 +1287,19 @@ public final class Samples {
                         new Answer.Servers(
                                 List.of(SERVER_ROW.withDraining(true)),
                                 List.of(DEVICE_ROW),
-                                List.of(new Usage(3, 1L << 40)))),
+                                List.of(new Usage(3, 1L << 40)),
+                                Map.of(),
+                                List.of())),
                 new Reply.Answered(
-                        new Answer.Heard(true, Duration.ofMillis(2500), List.of(), 1L << 26)),
+                        new Answer.Heard(
+                                true,
+                                Duration.ofMillis(2500),
+                                List.of(),
+                                1L << 26,
+                                "",
+                                List.of(),
+                                List.of(),
+                                Optional.empty())),
                 new Reply.Answered(
                         new Answer.Status(
                                 CLUSTER,
@@ -1252,7 +1311,9 @@ public final class Samples {
                                 3,
                                 4,
                                 5,
-                                SETTINGS)),
+                                SETTINGS,
+                                0,
+                                List.of())),
                 new Reply.Answered(
                         new Answer.MembersChanged(
                                 List.of(
@@ -1264,7 +1325,8 @@ public final class Samples {
                         new Answer.Volumes(List.of(VOLUME_ROW.grown(1L << 41, List.of())))),
                 new Reply.Answered(new Answer.Abilities(2)),
                 new Reply.Answered(
-                        new Answer.Volumes(List.of(VOLUME_ROW), List.of(new VolumeHealth(2, 1)))),
+                        new Answer.Volumes(
+                                List.of(VOLUME_ROW), List.of(new VolumeHealth(2, 1)), "")),
                 new Reply.Answered(
                         new Answer.Servers(
                                 List.of(SERVER_ROW),
@@ -1274,7 +1336,14 @@ public final class Samples {
                                 List.of(PROBLEM))),
                 new Reply.Answered(
                         new Answer.Heard(
-                                true, Duration.ofMillis(2500), List.of(), 0, "nobody reaches it")),
+                                true,
+                                Duration.ofMillis(2500),
+                                List.of(),
+                                0,
+                                "nobody reaches it",
+                                List.of(),
+                                List.of(),
+                                Optional.empty())),
                 new Reply.Answered(
                         new Answer.Status(
                                 CLUSTER,
@@ -1296,7 +1365,9 @@ public final class Samples {
                                         List.of(EXTENT_ROW),
                                         Map.of(MIRROR, LOCATION_ROW),
                                         Map.of(SERVER, SERVER_ROW),
-                                        List.of(SNAPSHOT_ROW)))),
+                                        List.of(SNAPSHOT_ROW),
+                                        List.of(),
+                                        false))),
                 new Reply.Answered(new Answer.Snapshots(List.of(SNAPSHOT_ROW))),
                 new Reply.Answered(
                         new Answer.Heard(
@@ -1306,7 +1377,8 @@ public final class Samples {
                                 0,
                                 "",
                                 List.of(VOLUME),
-                                List.of())),
+                                List.of(),
+                                Optional.empty())),
                 new Reply.Answered(
                         new Answer.MirrorsOn(
                                 List.of(MIRROR),
@@ -1314,7 +1386,8 @@ public final class Samples {
                                 Map.of(VOLUME, Set.of(SNAPSHOT)),
                                 KnownIds.below(305),
                                 6,
-                                0)),
+                                0,
+                                Map.of())),
                 new Reply.Answered(new Answer.Reconnect(VOLUME, -77, List.of(SERVER))),
                 new Reply.Answered(
                         new Answer.Heard(
@@ -1324,7 +1397,8 @@ public final class Samples {
                                 0,
                                 "",
                                 List.of(),
-                                List.of(new Answer.Reconnect(VOLUME, -77, List.of())))),
+                                List.of(new Answer.Reconnect(VOLUME, -77, List.of())),
+                                Optional.empty())),
                 new Reply.Answered(new Answer.News(List.of(NEWS), 8)),
                 new Reply.Answered(
                         new Answer.Volume(
@@ -1333,7 +1407,9 @@ public final class Samples {
                                         List.of(EXTENT_ROW),
                                         Map.of(MIRROR, LOCATION_ROW),
                                         Map.of(SERVER, SERVER_ROW),
-                                        List.of(INHERITED_SNAPSHOT)))),
+                                        List.of(INHERITED_SNAPSHOT),
+                                        List.of(),
+                                        false))),
                 new Reply.Answered(new Answer.Schedules(List.of(SCHEDULE_ROW))),
                 new Reply.Answered(new Answer.Volumes(List.of(VOLUME_ROW), List.of(), "db")),
                 new Reply.Answered(new Answer.TablePart(TABLE_ROWS, true)),
@@ -1344,7 +1420,8 @@ public final class Samples {
                                 Map.of(VOLUME, Set.of(SNAPSHOT)),
                                 new KnownIds(305, List.of(SPARED, SPARED)),
                                 6,
-                                0)),
+                                0,
+                                Map.of())),
                 new Reply.Answered(new Answer.InSyncMirrors(List.of(MEMBER), 302)),
                 new Reply.Answered(
                         new Answer.MembersChanged(
@@ -1367,7 +1444,8 @@ public final class Samples {
                                         Map.of(MIRROR, LOCATION_ROW),
                                         Map.of(SERVER, SERVER_ROW),
                                         List.of(),
-                                        SNAPSHOT_ROW.cuts()))),
+                                        SNAPSHOT_ROW.cuts(),
+                                        false))),
                 new Reply.Answered(
                         new Answer.Jobs(List.of(JOB), List.of(RUNNER), List.of(BACKUP), AT)),
                 new Reply.Answered(

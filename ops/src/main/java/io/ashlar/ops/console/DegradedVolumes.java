@@ -87,7 +87,9 @@ final class DegradedVolumes {
         List<Found> all = new ArrayList<>(waiting);
         all.addAll(worst);
         return new Answer.Volumes(
-                all.stream().map(Found::row).toList(), all.stream().map(Found::health).toList());
+                all.stream().map(Found::row).toList(),
+                all.stream().map(Found::health).toList(),
+                "");
     }
 
     /** The number of degraded volumes that are not in {@link #examined}. */

@@ -1,5 +1,8 @@
 package io.ashlar.ops.tables;
 
+import io.ashlar.metadata.model.LossHistory;
+import io.ashlar.metadata.model.FlushedPosition;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -287,7 +290,8 @@ public final class Rebuild {
                                         id,
                                         device.path(),
                                         device.capacity(),
-                                        DeviceState.ONLINE)));
+                                        DeviceState.ONLINE,
+                                        DeviceGeneration.NONE)));
             }
         }
         volumes.values().forEach(volume -> add(volume, rows));
@@ -355,14 +359,18 @@ public final class Rebuild {
                         ids(extent.mirrors().stream().map(found -> found.mirror().id()).toList()),
                         inSync,
                         estimate.setVersion(),
-                        estimate.history(),
-                        // Devices do not record past losses, so assume one: fast paths
+                        estimate.history(), // Devices do not record past losses, so assume one:
+                        // fast paths
                         // take a zero to mean that no write was ever lost.
                         1,
                         estimate.unsure() ? 0 : 1, // 0 makes the clients' next flush fail (P5)
                         List.of(),
                         0,
-                        List.of());
+                        List.of(),
+                        FlushedPosition.NONE,
+                        List.of(),
+                        LossHistory.NONE,
+                        Optional.empty());
         List<String> doubts = new ArrayList<>(estimate.doubts());
         if (answers.missing() != Missing.NONE) {
             doubts.add(LATER_WRITES);

@@ -1,5 +1,6 @@
 package io.ashlar.ops.process;
 
+import java.util.Map;
 import static io.ashlar.ops.nvmeclient.AnaState.NON_OPTIMIZED;
 import static io.ashlar.ops.nvmeclient.AnaState.OPTIMIZED;
 import static io.ashlar.ops.nvmeclient.Status.SUCCESS;
@@ -612,7 +613,9 @@ class NvmeIT {
      */
     private String create(String volume, long bytes, int mirrors, int blockBytes) {
         VolumePolicy policy = new VolumePolicy(mirrors, 1);
-        submit(new Command.CreateVolume(UUID.randomUUID(), volume, bytes, 0, policy, blockBytes));
+        submit(
+                new Command.CreateVolume(
+                        UUID.randomUUID(), volume, bytes, 0, policy, blockBytes, Map.of()));
         submit(new Command.PublishVolume(volume, nqn(volume), false, /* shared= */ true));
         Answer answer = cluster.metadata().ask(new Query.ListSubsystems(nqn(volume)));
         return assertInstanceOf(Answer.Subsystems.class, answer).subsystems().getFirst().nqn() + "";

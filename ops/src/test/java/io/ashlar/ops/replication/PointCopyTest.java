@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.id.ExtentId;
@@ -37,7 +38,12 @@ final class PointCopyTest implements ReplicaVolumes, ReplicaVolumes.Writer {
                     0,
                     Optional.empty(),
                     false,
-                    Publications.NONE);
+                    Publications.NONE,
+                    false,
+                    false,
+                    VolumeRow.DEFAULT_BLOCK_BYTES,
+                    Map.of(),
+                    List.of());
 
     private final List<String> requests = new ArrayList<>();
 

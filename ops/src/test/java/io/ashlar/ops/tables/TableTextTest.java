@@ -1,5 +1,6 @@
 package io.ashlar.ops.tables;
 
+import java.util.Map;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -44,7 +45,13 @@ class TableTextTest {
         }
         catalog.submit(
                 new Command.CreateVolume(
-                        new UUID(5, 40), "large", 1 << 30, 0, new VolumePolicy(3, 1), 4096));
+                        new UUID(5, 40),
+                        "large",
+                        1 << 30,
+                        0,
+                        new VolumePolicy(3, 1),
+                        4096,
+                        Map.of()));
         catalog.snapshot("volume-7", "monday", 1);
         Answer all = catalog.ask(new Query.CopyTables(new UUID(7, 7), 0));
         rows.addAll(assertInstanceOf(Answer.TablePart.class, all).rows());

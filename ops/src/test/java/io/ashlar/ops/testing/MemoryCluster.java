@@ -1,5 +1,6 @@
 package io.ashlar.ops.testing;
 
+import io.ashlar.metadata.model.ServerLoad;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -172,7 +173,18 @@ public final class MemoryCluster extends FaultyClient {
         on(Query.ShowStatus.class)
                 .answer(_ ->
                         new Answer.Status(
-                                real.cluster(), peers, "", 0, 0, 0, 0, 0, 0, real.settings()));
+                                real.cluster(),
+                                peers,
+                                "",
+                                0,
+                                0,
+                                0,
+                                0,
+                                0,
+                                0,
+                                real.settings(),
+                                0,
+                                List.of()));
     }
 
     /** Lists the servers with their reports and problems. */
@@ -198,7 +210,15 @@ public final class MemoryCluster extends FaultyClient {
         int level = ServerReport.ABILITIES;
         heartbeat(
                 server,
-                new ServerReport("1", List.of(), space, List.of(), volumes, level, Set.of()));
+                new ServerReport(
+                        "1",
+                        List.of(),
+                        space,
+                        List.of(),
+                        volumes,
+                        level,
+                        Set.of(),
+                        ServerLoad.NONE));
     }
 
     public void useMasterKeys(MasterKeys keys) {

@@ -177,7 +177,8 @@ public final class VolumeLookup<K> {
                 view.locations(),
                 view.servers(),
                 snapshots,
-                view.originCuts());
+                view.originCuts(),
+                false);
     }
 
     /** Runs a query for one volume, and waits for the metadata group. */

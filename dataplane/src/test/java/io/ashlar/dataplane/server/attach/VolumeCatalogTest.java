@@ -43,7 +43,12 @@ final class VolumeCatalogTest {
                 0,
                 Optional.empty(),
                 false,
-                publications);
+                publications,
+                false,
+                false,
+                VolumeRow.DEFAULT_BLOCK_BYTES,
+                Map.of(),
+                List.of());
     }
 
     /** A client that queries each listed volume, as qemu does, stops at the first refusal. */

@@ -212,7 +212,8 @@ public final class SnapshotPlans {
         if (volume.sizeBytes() != row.sizeBytes()) {
             return takenAfterGrowth(tables, leader, volume, row, c);
         }
-        return new Proposed(new Event.SnapshotTaken(c.volume(), c.snapshot(), c.epoch(), c.cuts()));
+        return new Proposed(
+                new Event.SnapshotTaken(c.volume(), c.snapshot(), c.epoch(), c.cuts(), 0));
     }
 
     /**

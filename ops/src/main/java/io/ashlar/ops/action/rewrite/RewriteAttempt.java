@@ -155,7 +155,13 @@ final class RewriteAttempt implements AutoCloseable {
         for (Phase phase : List.of(accepted.phase(), Phase.WRITING)) {
             change(
                     new RewriteProgress(
-                            ++version, phase, undo, needed.toList(), freed.toList(), ""),
+                            ++version,
+                            phase,
+                            undo,
+                            needed.toList(),
+                            freed.toList(),
+                            "",
+                            Optional.empty()),
                     required);
             written = freed;
         }

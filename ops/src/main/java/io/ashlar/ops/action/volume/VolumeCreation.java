@@ -83,7 +83,13 @@ public final class VolumeCreation {
         VolumePolicy policy = given.applyTo(base);
         Command.CreateVolume command =
                 new Command.CreateVolume(
-                                UUID.randomUUID(), name, sizeBytes, extentBytes, policy, blockBytes)
+                                UUID.randomUUID(),
+                                name,
+                                sizeBytes,
+                                extentBytes,
+                                policy,
+                                blockBytes,
+                                Map.of())
                         .withLabels(labels);
         List<Setting> settings = mirrorRules(policy);
         if (blockBytes != VolumeRow.DEFAULT_BLOCK_BYTES) {

@@ -139,7 +139,9 @@ final class TenantQueries {
                 0,
                 0,
                 0,
-                ClusterSettings.DEFAULT);
+                ClusterSettings.DEFAULT,
+                0,
+                List.of());
     }
 
     /**

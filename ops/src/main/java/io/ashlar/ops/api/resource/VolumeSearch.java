@@ -85,7 +85,8 @@ final class VolumeSearch {
                                 page.items().stream().map(Found::row).toList(),
                                 page.items().stream()
                                         .flatMap(found -> found.health.stream())
-                                        .toList())),
+                                        .toList(),
+                                "")),
                 page.next().orElse(""));
     }
 
