@@ -19,7 +19,7 @@ import io.ashlar.ops.api.route.OpenApi;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.api.route.Router;
 import io.ashlar.ops.api.route.TokenClient;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.ashlar.ops.apiclient;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import tools.jackson.core.JacksonException;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
@@ -39,13 +39,6 @@ public final class ApiConnection implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_ATTEMPTS = 3;
     private static final int MAX_URL_LENGTH = 1024;
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .addModule(new Jdk8Module())
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                    .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                    .build();
 
     /**
      * A request.
@@ -71,16 +64,11 @@ public final class ApiConnection implements AutoCloseable {
     /** The description of a failure. A proxy's error page has no type and no code. */
     public record Failure(String type, String code, String detail) {
         public static Failure of(HttpResponse<byte[]> response) {
-            JsonNode problem;
-            try {
-                problem = JSON.readTree(response.body());
-            } catch (IOException _) {
-                problem = JSON.missingNode();
-            }
+            JsonNode problem = Json.treeOrMissing(response.body());
             return new Failure(
-                    problem.path("type").asText(),
-                    problem.path("code").asText(),
-                    problem.path("detail").asText("status " + response.statusCode()));
+                    problem.path("type").asString(""),
+                    problem.path("code").asString(""),
+                    problem.path("detail").asString("status " + response.statusCode()));
         }
 
         public Optional<ErrorCode> knownCode() {
@@ -246,7 +234,7 @@ public final class ApiConnection implements AutoCloseable {
                 request.method,
                 request.body.isPresent()
                         ? HttpRequest.BodyPublishers.ofByteArray(
-                                JSON.writeValueAsBytes(request.body.get()))
+                                Json.MAPPER.writeValueAsBytes(request.body.get()))
                         : HttpRequest.BodyPublishers.noBody());
         // A request's own timeout would not cover a body that stops arriving.
         Future<HttpResponse<byte[]>> response =
@@ -290,9 +278,12 @@ public final class ApiConnection implements AutoCloseable {
     /** Parses a JSON answer, and ignores the fields of later versions. */
     public <T> T parse(byte[] answer, Class<T> type) {
         try {
-            return Optional.ofNullable(JSON.readValue(answer, type))
+            return Optional.<T>ofNullable(
+                            Json.requiringFields(type)
+                                    .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                                    .readValue(answer))
                     .orElseThrow(() -> new IOException("the answer is null"));
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
                     "the answer of %s is damaged, or is not from an Ashlar API".formatted(subject),

@@ -1,9 +1,9 @@
 package io.ashlar.ops.backup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import io.ashlar.ops.json.Json;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +38,6 @@ final class Holds {
     private static final String UNKNOWN_OWNER = "an unknown owner";
     private static final Pattern BACKUP_AND_ID =
             Pattern.compile("([^@/]+)@([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** A listed hold or deletion marker. */
     record Stored(String object, String backup, UUID id, Instant modified) {}
@@ -61,16 +60,17 @@ final class Holds {
 
     /** The content of a hold's object. It is encrypted if the store has a key. */
     byte[] encode(String object, String owner) {
-        String text = JSON.createObjectNode().put("owner", owner).toString();
+        String text = Json.MAPPER.createObjectNode().put("owner", owner).toString();
         return store.form().sealObject(object, text.getBytes(StandardCharsets.UTF_8));
     }
 
     private String owner(String object) {
         try {
-            return JSON.readTree(store.form().openObject(object, objects.read(object)))
+            return Json.MAPPER
+                    .readTree(store.form().openObject(object, objects.read(object)))
                     .path("owner")
-                    .asText(UNKNOWN_OWNER);
-        } catch (IOException | StorageException e) {
+                    .asString(UNKNOWN_OWNER);
+        } catch (JacksonException | StorageException _) {
             return UNKNOWN_OWNER;
         }
     }

@@ -1,10 +1,9 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.ops.json.Json;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -15,7 +14,6 @@ import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -82,9 +80,6 @@ record Root(Backup backup, Extension extension) {
                     .thenComparingLong(root -> root.backup.snapshotId())
                     .thenComparingLong(Root::sequence)
                     .thenComparing(Root::name);
-
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     static Identity identity(Backup backup) {
         return new Identity(backup.cluster(), backup.volumeId());
@@ -166,15 +161,11 @@ record Root(Backup backup, Extension extension) {
     }
 
     void write(VolumeStore store, String object) {
-        try {
-            String text = JSON.writeValueAsString(backup) + JSON.writeValueAsString(extension);
-            store.objects()
-                    .write(
-                            object,
-                            store.form().sealObject(object, text.getBytes(StandardCharsets.UTF_8)));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        String text = Json.line(backup) + Json.line(extension);
+        store.objects()
+                .write(
+                        object,
+                        store.form().sealObject(object, text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /**
@@ -184,14 +175,14 @@ record Root(Backup backup, Extension extension) {
      *     different key
      */
     static Root decode(PackForm form, String object, byte[] bytes) {
-        try (JsonParser json = JSON.createParser(form.openObject(object, bytes))) {
-            Backup backup = JSON.readValue(json, Backup.class);
+        try (JsonParser json = Json.MAPPER.createParser(form.openObject(object, bytes))) {
+            Backup backup = Json.MAPPER.readValue(json, Backup.class);
             return new Root(
                     backup,
                     json.nextToken() == null
                             ? Extension.NONE
-                            : JSON.readValue(json, Extension.class));
-        } catch (IOException e) {
+                            : Json.MAPPER.readValue(json, Extension.class));
+        } catch (JacksonException e) {
             throw new StorageException(ErrorCode.CORRUPT, object + " is damaged", e);
         }
     }

@@ -1,12 +1,10 @@
 package io.ashlar.ops.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
-import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -14,7 +12,6 @@ import java.util.Optional;
  * check value that identifies the encryption key.
  */
 record StoreLabel(int format, String keyCheck) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The label that this command would write. */
     static StoreLabel expected(VolumeStore store) {
@@ -30,16 +27,14 @@ record StoreLabel(int format, String keyCheck) {
     static Optional<StoreLabel> read(VolumeStore store) {
         JsonNode label;
         try {
-            label = JSON.readTree(store.objects().read(store.label()));
-        } catch (IOException e) {
-            return Optional.empty();
+            label = Json.treeOrMissing(store.objects().read(store.label()));
         } catch (StorageException e) {
             if (VolumeStore.isDamage(e)) {
                 return Optional.empty();
             }
             throw e;
         }
-        int format = label.path("format").asInt();
+        int format = label.path("format").asInt(0);
         if (format > Backup.FORMAT) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
@@ -47,8 +42,8 @@ record StoreLabel(int format, String keyCheck) {
                             + store.volume()
                             + "' were made by a later version of ashlar");
         }
-        return format > 0 && label.path("keyCheck").isTextual()
-                ? Optional.of(new StoreLabel(format, label.path("keyCheck").asText()))
+        return format > 0 && label.path("keyCheck").isString()
+                ? Optional.of(new StoreLabel(format, label.path("keyCheck").asString("")))
                 : Optional.empty();
     }
 
@@ -58,21 +53,17 @@ record StoreLabel(int format, String keyCheck) {
      */
     static boolean isEncrypted(ObjectStore objects, String volume) {
         try {
-            return !JSON.readTree(objects.read(VolumeStore.label(volume)))
+            return !Json.treeOrMissing(objects.read(VolumeStore.label(volume)))
                     .path("keyCheck")
-                    .asText()
+                    .asString("")
                     .isEmpty();
-        } catch (IOException | StorageException _) {
+        } catch (StorageException _) {
             return false;
         }
     }
 
     void write(VolumeStore store) {
-        try {
-            store.objects().write(store.label(), JSON.writeValueAsBytes(this));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        store.objects().write(store.label(), Json.MAPPER.writeValueAsBytes(this));
     }
 
     /** The error for a command whose key does not match this label. */

@@ -1,6 +1,8 @@
 package io.ashlar.ops.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JacksonException;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -10,7 +12,6 @@ import io.ashlar.ops.action.NamedStores;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.csi.Driver.Mode;
 import io.ashlar.ops.csi.DriverOptions;
-import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.node.NodeKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,11 +117,11 @@ final class CsiOptions {
 
     private static ObjectNode podTemplate(Path file) {
         try {
-            if (Metadata.JSON.readTree(Files.readAllBytes(file)) instanceof ObjectNode template
+            if (Json.MAPPER.readTree(Files.readAllBytes(file)) instanceof ObjectNode template
                     && template.at("/spec/containers").isArray()) {
                 return template;
             }
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             throw invalid(
                     "--share-template: cannot read %s as JSON: %s".formatted(file, Reason.of(e)));
         }

@@ -19,7 +19,7 @@ import io.ashlar.ops.explain.Overview;
 import io.ashlar.ops.explain.VolumeDiagnosis;
 import io.ashlar.ops.report.EventsReport;
 import io.ashlar.ops.report.ExplainReport;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import io.ashlar.ops.report.NbdUris;
 import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.ServersReport;

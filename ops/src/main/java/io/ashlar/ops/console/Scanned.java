@@ -1,6 +1,6 @@
 package io.ashlar.ops.console;
 
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 
 /**
  * A response that was computed from many table rows.

@@ -1,6 +1,6 @@
 package io.ashlar.ops.csi;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.config.Period;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.csi.kubernetes.Api;

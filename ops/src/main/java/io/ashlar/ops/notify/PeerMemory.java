@@ -1,11 +1,10 @@
 package io.ashlar.ops.notify;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.metadata.model.ReceiverRow;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,11 +40,9 @@ record PeerMemory(String cluster, List<ReceiverRow> receivers, Set<UUID> toldOfQ
         Path file = directory.resolve(FILE);
         try {
             return Files.exists(file)
-                    ? new ObjectMapper()
-                            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                            .readValue(file.toFile(), PeerMemory.class)
+                    ? Json.MAPPER.readValue(file.toFile(), PeerMemory.class)
                     : NONE;
-        } catch (IOException _) { // its message may quote a secret
+        } catch (JacksonException _) { // its message may quote a secret
             LOG.warn("{} is unreadable, and is ignored", file);
             return NONE;
         }

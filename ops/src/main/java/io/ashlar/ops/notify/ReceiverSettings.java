@@ -1,14 +1,12 @@
 package io.ashlar.ops.notify;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.ReceiverRow;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
@@ -86,10 +84,8 @@ public record ReceiverSettings(
                                 .unseal(subject(row.name()), row.settings())
                         : row.settings();
         try {
-            return new ObjectMapper()
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .readValue(json, ReceiverSettings.class);
-        } catch (JsonProcessingException _) { // its message may quote a secret
+            return Json.MAPPER.readValue(json, ReceiverSettings.class);
+        } catch (JacksonException _) { // its message may quote a secret
             throw new StorageException(
                     ErrorCode.WRONG_VERSION, "this version cannot read the receiver's settings");
         }

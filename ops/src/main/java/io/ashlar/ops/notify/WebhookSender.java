@@ -3,7 +3,7 @@ package io.ashlar.ops.notify;
 import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

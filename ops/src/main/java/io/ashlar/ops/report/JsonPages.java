@@ -1,9 +1,8 @@
 package io.ashlar.ops.report;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import io.ashlar.ops.json.Json;
+import tools.jackson.core.JsonGenerator;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,40 +16,26 @@ public final class JsonPages {
 
     /** Starts a report whose list field has the given name. */
     public JsonPages(String list) {
-        try {
-            json = Json.INDENTED.createGenerator(text);
-            json.writeStartObject();
-            json.writeArrayFieldStart(list);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        json = Json.INDENTED.createGenerator(text);
+        json.writeStartObject();
+        json.writeArrayPropertyStart(list);
     }
 
     /** Appends rows and returns the text produced since the last call. */
     public String page(List<?> rows) {
-        try {
-            for (Object row : rows) {
-                json.writeObject(row);
-            }
-            return take();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        rows.forEach(json::writePOJO);
+        return take();
     }
 
     /** Ends the report with the cursor {@code next}, and returns the remaining text. */
     public String end(Optional<String> next) {
-        try {
-            json.writeEndArray();
-            json.writeObjectField("next", next);
-            json.writeEndObject();
-            return take();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        json.writeEndArray();
+        json.writePOJOProperty("next", next);
+        json.writeEndObject();
+        return take();
     }
 
-    private String take() throws IOException {
+    private String take() {
         json.flush();
         String taken = text.toString();
         text.getBuffer().setLength(0);

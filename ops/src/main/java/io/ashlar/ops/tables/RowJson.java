@@ -1,9 +1,9 @@
 package io.ashlar.ops.tables;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -41,13 +41,13 @@ final class RowJson {
 
     private static JsonNode value(Object value) {
         return switch (value) {
-            case Rows.Uuid id -> NODES.textNode(new UUID(id.getHigh(), id.getLow()).toString());
+            case Rows.Uuid id -> NODES.stringNode(new UUID(id.getHigh(), id.getLow()).toString());
             case Message message -> of(message);
-            case EnumValueDescriptor word -> NODES.textNode(word.getName());
+            case EnumValueDescriptor word -> NODES.stringNode(word.getName());
             case Long number -> NODES.numberNode(number);
             case Integer number -> NODES.numberNode(number);
             case Boolean yes -> NODES.booleanNode(yes);
-            default -> NODES.textNode(value.toString());
+            default -> NODES.stringNode(value.toString());
         };
     }
 
@@ -114,8 +114,8 @@ final class RowJson {
     }
 
     private static String text(JsonNode json) {
-        check(json.isTextual(), "a string", json);
-        return json.textValue();
+        check(json.isString(), "a string", json);
+        return json.stringValue();
     }
 
     private static void check(boolean fits, String wanted, JsonNode found) {

@@ -1,10 +1,10 @@
 package io.ashlar.ops.tables;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.ops.json.Json;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.crypt.WrappedKey;
@@ -32,14 +32,6 @@ import java.util.UUID;
  * ashlar device describe}. It also writes and reads the description files.
  */
 public final class Survey {
-
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .build();
 
     private Survey() {}
 
@@ -135,17 +127,17 @@ public final class Survey {
             List<Long> compressed,
             String sha256OfCompressed) {}
 
-    private static String checksum(List<Long> ids) throws JacksonException {
-        return Sha256.hex(JSON.writeValueAsBytes(ids));
+    private static String checksum(List<Long> ids) {
+        return Sha256.hex(Json.MAPPER.writeValueAsBytes(ids));
     }
 
-    private static Sealed seal(ServerWords words, List<Long> compressed) throws JacksonException {
-        JsonNode withoutLineage = JSON.valueToTree(words);
+    private static Sealed seal(ServerWords words, List<Long> compressed) {
+        JsonNode withoutLineage = Json.MAPPER.valueToTree(words);
         withoutLineage.findParents("lineage").forEach(m -> ((ObjectNode) m).remove("lineage"));
         return new Sealed(
                 words,
-                Sha256.hex(JSON.writeValueAsBytes(withoutLineage)),
-                Sha256.hex(JSON.writeValueAsBytes(words)),
+                Sha256.hex(Json.MAPPER.writeValueAsBytes(withoutLineage)),
+                Sha256.hex(Json.MAPPER.writeValueAsBytes(words)),
                 compressed,
                 checksum(compressed));
     }
@@ -162,7 +154,7 @@ public final class Survey {
     /** Writes a description that also lists the server's compressed volumes. */
     public static void write(Path file, ServerWords words, CompressedVolumes compressed) {
         try {
-            String text = JSON.writeValueAsString(seal(words, compressed.ids())) + "\n";
+            String text = Json.MAPPER.writeValueAsString(seal(words, compressed.ids())) + "\n";
             DurableFile.replacePrivately(
                     file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
@@ -187,17 +179,24 @@ public final class Survey {
 
     private static Sealed readSealed(Path file) {
         try {
-            JsonNode tree = JSON.readValue(Files.readAllBytes(file), JsonNode.class);
+            JsonNode tree =
+                    Json.MAPPER
+                            .readerFor(JsonNode.class)
+                            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                            .readValue(Files.readAllBytes(file));
             // Earlier versions write no lineages, compressed volumes or their checksums.
             if (tree instanceof ObjectNode root) {
                 root.putIfAbsent("sha256WithLineage", root.get("sha256"));
-                root.putIfAbsent("compressed", JSON.createArrayNode());
-                root.putIfAbsent("sha256OfCompressed", root.textNode(checksum(List.of())));
+                root.putIfAbsent("compressed", Json.MAPPER.createArrayNode());
+                root.putIfAbsent("sha256OfCompressed", root.stringNode(checksum(List.of())));
             }
             for (JsonNode mirror : tree.findParents("volumeName")) {
-                ((ObjectNode) mirror).putIfAbsent("lineage", JSON.createArrayNode());
+                ((ObjectNode) mirror).putIfAbsent("lineage", Json.MAPPER.createArrayNode());
             }
-            Sealed sealed = JSON.treeToValue(tree, Sealed.class);
+            Sealed sealed =
+                    Json.requiringFields(Sealed.class)
+                            .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                            .readValue(tree);
             ServerWords words = sealed.words();
             if (words.format() != ServerWords.FORMAT) {
                 throw new StorageException(

@@ -1,12 +1,12 @@
 package io.ashlar.ops.tables;
 
+import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
@@ -35,8 +35,6 @@ public final class TableText {
 
     private static final String FORMAT = "ashlar tables";
     private static final int VERSION = 1;
-    private static final JsonMapper JSON =
-            JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
     private final MessageDigest digest = Sha256.digest();
     private long rows;
@@ -74,14 +72,14 @@ public final class TableText {
      */
     static void write(OutputStream to, Source source, Consumer<Consumer<TableRow>> rows) {
         TableText text = new TableText();
-        ObjectNode head = JSON.createObjectNode();
+        ObjectNode head = Json.MAPPER.createObjectNode();
         head.put("format", FORMAT).put("version", VERSION).put("from", source.name());
         text.line(to, head);
         rows.accept(row -> {
             text.rows++;
             text.line(to, RowJson.of(TableRowCodec.encode(row)));
         });
-        ObjectNode end = JSON.createObjectNode();
+        ObjectNode end = Json.MAPPER.createObjectNode();
         end.putObject("end")
                 .put("rows", text.rows)
                 .put("sha256", HexFormat.of().formatHex(text.digest.digest()));
@@ -143,15 +141,15 @@ public final class TableText {
     }
 
     private static void checkHead(Path file, Optional<String> line) {
-        JsonNode head = line.flatMap(TableText::parsed).orElseGet(JSON::createObjectNode);
-        if (!head.path("format").asText().equals(FORMAT)) {
+        JsonNode head = line.flatMap(TableText::parsed).orElseGet(Json.MAPPER::createObjectNode);
+        if (!head.path("format").asString("").equals(FORMAT)) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     file
                             + " holds no tables: use a file written by 'ashlar metadata export' or"
                             + " 'ashlar metadata rebuild'");
         }
-        if (head.path("version").asInt() != VERSION) {
+        if (head.path("version").asInt(0) != VERSION) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
                     "%s has format version %s, but this program reads version %s: use the Ashlar version that wrote it"
@@ -161,8 +159,12 @@ public final class TableText {
 
     private static Optional<JsonNode> parsed(String line) {
         try {
-            return Optional.of(JSON.readTree(line)).filter(JsonNode::isObject);
-        } catch (JsonProcessingException e) {
+            return Optional.of(
+                            Json.MAPPER
+                                    .reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                                    .readTree(line))
+                    .filter(JsonNode::isObject);
+        } catch (JacksonException e) {
             return Optional.empty();
         }
     }
@@ -178,7 +180,7 @@ public final class TableText {
 
     private void check(Path file, JsonNode end) {
         String found = HexFormat.of().formatHex(digest.digest());
-        if (end.path("rows").asLong() != rows || !end.path("sha256").asText().equals(found)) {
+        if (end.path("rows").asLong(0) != rows || !end.path("sha256").asString("").equals(found)) {
             throw corrupt(file, "was changed: the checksum does not match");
         }
     }

@@ -1,8 +1,8 @@
 package io.ashlar.ops.tool;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.ops.json.Json;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.io.IOException;
@@ -17,8 +17,6 @@ import java.util.function.Predicate;
 
 /** Runs an external program and captures its output, with standard error merged in. */
 public final class Tool {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String program;
     private final String debianPackage;
@@ -58,8 +56,8 @@ public final class Tool {
     public JsonNode json(String... arguments) {
         String output = run(_ -> {}, arguments);
         try {
-            return JSON.readTree(output.substring(Math.max(0, output.indexOf('{'))));
-        } catch (JsonProcessingException e) {
+            return Json.MAPPER.readTree(output.substring(Math.max(0, output.indexOf('{'))));
+        } catch (JacksonException e) {
             throw new StorageException(ErrorCode.IO, program + " printed no JSON: " + output, e);
         }
     }
@@ -97,11 +95,11 @@ public final class Tool {
                             }
                             try {
                                 use.accept(
-                                        JSON.readTree(
+                                        Json.MAPPER.readTree(
                                                 line.substring(
                                                         line.indexOf('{'),
                                                         line.lastIndexOf('}') + 1)));
-                            } catch (JsonProcessingException e) {
+                            } catch (JacksonException e) {
                                 throw new StorageException(
                                         ErrorCode.IO, program + " printed no JSON: " + line, e);
                             }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.NewsRow;
@@ -173,7 +173,7 @@ class AccessTest {
         for (var path :
                 api.anonymous().send("GET /openapi.json").expect(200).get("paths").properties()) {
             for (var method : path.getValue().properties()) {
-                String id = method.getValue().get("operationId").asText();
+                String id = method.getValue().get("operationId").asString();
                 String[] row = Objects.requireNonNull(rows.remove(id), id + " is not in the table");
                 String target =
                         path.getKey()
@@ -341,7 +341,7 @@ class AccessTest {
                         "GET /v1/events?newestFirst=true",
                         "GET /v1/snapshot-schedules/" + snapshots.get("id"),
                         "GET /v1/backup-schedules/" + backups.get("id"),
-                        "GET /v1/jobs/" + job.get("id").asText(),
+                        "GET /v1/jobs/" + job.get("id").asString(),
                         "DELETE /v1/snapshot-schedules/" + snapshots.get("id"),
                         "DELETE /v1/backup-schedules/" + backups.get("id"),
                         "POST /v1/backup-schedules/" + backups.get("id") + "/run",

@@ -1,12 +1,12 @@
 package io.ashlar.ops.api;
 
+import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,7 +28,6 @@ public record ApiClient(String url, Map<String, String> headers) {
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** A response. */
@@ -36,8 +35,8 @@ public record ApiClient(String url, Map<String, String> headers) {
 
         public JsonNode json() {
             try {
-                return JSON.readTree(text);
-            } catch (JsonProcessingException e) {
+                return Json.MAPPER.readTree(text);
+            } catch (JacksonException e) {
                 throw new AssertionError(text, e);
             }
         }
@@ -56,8 +55,8 @@ public record ApiClient(String url, Map<String, String> headers) {
             assertEquals(
                     Optional.of("application/problem+json"), headers.firstValue("Content-Type"));
             assertEquals(wanted, problem.get("status").asInt());
-            assertEquals(code, problem.get("code").asText(), text);
-            assertTrue(problem.get("detail").asText().contains(detail), text);
+            assertEquals(code, problem.get("code").asString(), text);
+            assertTrue(problem.get("detail").asString().contains(detail), text);
         }
     }
 
@@ -122,24 +121,24 @@ public record ApiClient(String url, Map<String, String> headers) {
                     send("GET " + path + (path.contains("?") ? "&" : "?") + "cursor=" + cursor)
                             .expect(200);
             page.get("items").forEach(items::add);
-            cursor = page.path("next").asText();
+            cursor = page.path("next").asString();
         } while (!cursor.isEmpty());
         return items;
     }
 
     /** Reads one field of each item of a list. */
     public List<String> list(String path, String field) {
-        return list(path).stream().map(item -> item.get(field).asText()).toList();
+        return list(path).stream().map(item -> item.get(field).asString()).toList();
     }
 
     /** Polls a job until it no longer runs. */
     public JsonNode await(JsonNode job) {
         long start = System.nanoTime();
         JsonNode now = job;
-        while (now.get("state").asText().equals("running")) {
+        while (now.get("state").asString().equals("running")) {
             assertTrue(System.nanoTime() - start < LIMIT.toNanos(), now.toString());
             LockSupport.parkNanos(10_000_000);
-            now = send("GET /v1/jobs/" + job.get("id").asText()).expect(200);
+            now = send("GET /v1/jobs/" + job.get("id").asString()).expect(200);
         }
         return now;
     }

@@ -3,7 +3,7 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.backup.BackupHold;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SampleBackups;
@@ -28,11 +28,11 @@ class BackupHoldsApiTest {
                                 "a restore")) {
             JsonNode job =
                     api.admin.await(api.admin.send("DELETE " + BACKUPS + "/monday").expect(202));
-            assertEquals("failed", job.get("state").asText());
+            assertEquals("failed", job.get("state").asString());
             assertTrue(job.toString().contains("is held by a restore"), job.toString());
 
             List<JsonNode> listed = api.admin.list(BACKUPS);
-            assertEquals("a restore", listed.getFirst().at("/holds/0/owner").asText());
+            assertEquals("a restore", listed.getFirst().at("/holds/0/owner").asString());
             assertTrue(listed.getFirst().at("/holds/0/active").asBoolean());
             assertEquals("[]", listed.getLast().get("holds").toString());
         }

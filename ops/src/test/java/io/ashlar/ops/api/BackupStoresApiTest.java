@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -79,8 +79,8 @@ class BackupStoresApiTest {
                                                 + request
                                                 + ",'period':'1w','timeZone':'Asia/Tokyo','weekday':'fri'}")
                                 .expect(201);
-                assertEquals("Asia/Tokyo", made.get("timeZone").asText());
-                assertEquals("friday", made.get("weekday").asText());
+                assertEquals("Asia/Tokyo", made.get("timeZone").asString());
+                assertEquals("friday", made.get("weekday").asString());
             }
         }
     }
@@ -132,7 +132,7 @@ class BackupStoresApiTest {
             for (String list : List.of("backup-schedules", "backup-selectors")) {
                 var queries = api.cluster.on(Query.ListStores.class).before(_ -> {});
                 JsonNode page = api.admin.send("GET /v1/" + list).expect(200);
-                assertEquals(List.of("main", "main", "main"), page.findValuesAsText("store"));
+                assertEquals(List.of("main", "main", "main"), page.findValuesAsString("store"));
                 assertEquals(1, queries.seen(), list);
             }
         }
@@ -155,14 +155,14 @@ class BackupStoresApiTest {
                             .send("POST /v1/backup-stores/other/volumes/log/backups/monday/verify")
                             .expect(202);
             JsonNode next = api.admin.send("POST " + BACKUPS + "/monday/verify").expect(202);
-            assertEquals("succeeded", api.admin.await(next).get("state").asText());
+            assertEquals("succeeded", api.admin.await(next).get("state").asString());
             assertEquals(
                     "running",
                     api.admin
-                            .send("GET /v1/jobs/" + hung.get("id").asText())
+                            .send("GET /v1/jobs/" + hung.get("id").asString())
                             .expect(200)
                             .get("state")
-                            .asText());
+                            .asString());
         }
     }
 
@@ -225,7 +225,7 @@ class BackupStoresApiTest {
                             .send(
                                     "POST /v1/backup-schedules {'volumes':['db'],'period':'1h','store':'main','drillPeriod':'7d'}")
                             .expect(201);
-            assertEquals("1w", schedule.at("/drill/period").asText());
+            assertEquals("1w", schedule.at("/drill/period").asString());
             long job = schedule.get("id").asLong();
             Stream.of(
                             new Command.RegisterRunner(1, "r1"),
@@ -243,10 +243,10 @@ class BackupStoresApiTest {
                 assertEquals(
                         "running",
                         api.admin
-                                .send("GET /v1/jobs/" + requested.get("id").asText())
+                                .send("GET /v1/jobs/" + requested.get("id").asString())
                                 .expect(200)
                                 .get("state")
-                                .asText());
+                                .asString());
             }
             api.cluster.submit(new Command.StartDrill(new DrillRun(job, 1, 1)));
             api.cluster.submit(
@@ -256,7 +256,7 @@ class BackupStoresApiTest {
                             false));
 
             JsonNode ended = api.admin.await(requested);
-            assertEquals("failed", ended.get("state").asText());
+            assertEquals("failed", ended.get("state").asString());
             assertHidesPaths("cannot read <path>", ended);
             assertHidesPaths(
                     "cannot read <path>", api.admin.send("GET /v1/backup-schedules").text());

@@ -91,7 +91,7 @@ class ConsoleRoutesTest {
         assertEquals(List.of("a-1"), tenant.list("/v1/backup-stores/main/volumes", "name"));
         assertEquals(
                 List.of("a-1"),
-                tenant.send("GET /v1/rates").expect(200).findValuesAsText("volume"));
+                tenant.send("GET /v1/rates").expect(200).findValuesAsString("volume"));
         assertEquals(
                 4096, tenant.send("GET /v1/rates").expect(200).findPath("copyLeftBytes").asInt());
     }

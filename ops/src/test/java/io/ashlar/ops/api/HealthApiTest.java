@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
@@ -69,8 +69,8 @@ class HealthApiTest {
         report(2, 0);
         assertFalse(get("health").get("healthy").asBoolean());
         assertEquals(1, get("health").get("volumesUnwritable").asInt());
-        assertEquals("no", get("volumes/db").at("/condition/writable").asText());
-        assertEquals("device-full", get("volumes").at("/items/0/condition/causes/0").asText());
+        assertEquals("no", get("volumes/db").at("/condition/writable").asString());
+        assertEquals("device-full", get("volumes").at("/items/0/condition/causes/0").asString());
     }
 
     @Test
@@ -83,7 +83,7 @@ class HealthApiTest {
         api.cluster.submit(
                 new Command.ReportCertificates(
                         new DaemonName(DaemonName.Kind.SERVER, "server-1"), List.of(soon)));
-        assertEquals("certificate-expiring", get("health").at("/problems/0/kind").asText());
+        assertEquals("certificate-expiring", get("health").at("/problems/0/kind").asString());
         assertTrue(get("health").get("healthy").asBoolean());
 
         CertificateExpiry expiredAuthority = new CertificateExpiry("/tls/ca.pem", true, -1);
@@ -102,7 +102,7 @@ class HealthApiTest {
         api.cluster.submit(registration(2, 20, "zone-2", disk));
         assertFalse(get("health").get("healthy").asBoolean());
         assertEquals("[\"server-2\"]", get("health").get("serversUnknown").toString());
-        assertEquals("unknown", get("volumes/db").at("/condition/writable").asText());
+        assertEquals("unknown", get("volumes/db").at("/condition/writable").asString());
     }
 
     @Test
@@ -115,7 +115,7 @@ class HealthApiTest {
         }
         api.admin.send("POST /v1/volumes/db/publications {'node':'nqn.host'}").expect(201);
         String paths = "/items/0/nvme/hostPaths";
-        assertEquals("unknown", get("volumes/db/publications").at(paths + "/state").asText());
+        assertEquals("unknown", get("volumes/db/publications").at(paths + "/state").asString());
         HostSubsystem key =
                 new HostSubsystem(
                         "nqn.host",
@@ -139,12 +139,12 @@ class HealthApiTest {
             }
             assertEquals(poll == 0, get("health").get("healthy").asBoolean());
         }
-        assertEquals("host-paths", get("health").at("/problems/0/kind").asText());
+        assertEquals("host-paths", get("health").at("/problems/0/kind").asString());
         assertEquals(
                 List.of("live", "missing", "missing"),
                 get("volumes/db/publications")
                         .at(paths + "/paths")
-                        .findValuesAsText("state")
+                        .findValuesAsString("state")
                         .stream()
                         .sorted()
                         .toList());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.common.error.ErrorCode;
@@ -105,7 +105,7 @@ class HostKeysApiTest {
     void aKeyIsRequiredOnlyWhenTheConnectedHostUsesIt() {
         publish("a-1");
         JsonNode first = ann.send(CREATE).expect(200);
-        assertEquals("optional", first.get("state").asText());
+        assertEquals("optional", first.get("state").asString());
         assertEquals(first, ann.send(CREATE).expect(200));
         reportPath(false, false);
         ann.send(CONFIRM).expectProblem(409, "IN_USE", "could lose its disks");

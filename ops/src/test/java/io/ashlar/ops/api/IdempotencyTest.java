@@ -3,7 +3,7 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -166,14 +166,14 @@ class IdempotencyTest {
         api.cluster.on(Command.class).times(1).loseReply();
         keyed.send("POST /v1/volumes/db/flatten").expectProblem(503, "UNAVAILABLE", "lost");
         JsonNode job = keyed.send("POST /v1/volumes/db/flatten").expect(202);
-        assertEquals("running", job.get("state").asText());
+        assertEquals("running", job.get("state").asString());
 
         api.cluster.pass(OperationRow.TIMEOUT.plusSeconds(1));
-        assertEquals("interrupted", api.admin.await(job).get("state").asText());
+        assertEquals("interrupted", api.admin.await(job).get("state").asString());
         JsonNode done = api.admin.await(keyed.send("POST /v1/volumes/db/flatten").expect(202));
 
         assertEquals(job.get("id"), done.get("id"));
-        assertEquals("succeeded", done.get("state").asText());
+        assertEquals("succeeded", done.get("state").asString());
         assertEquals(2, done.get("attempt").asInt());
         assertEquals(done, keyed.send("POST /v1/volumes/db/flatten").expect(202));
     }
@@ -183,8 +183,8 @@ class IdempotencyTest {
         ApiClient.Reply accepted = keyed.send("POST /v1/volumes/db/snapshots/missing/revert");
         JsonNode job = api.admin.await(accepted.expect(202));
 
-        assertEquals("failed", job.get("state").asText());
-        assertEquals("NOT_FOUND", job.at("/error/code").asText());
+        assertEquals("failed", job.get("state").asString());
+        assertEquals("NOT_FOUND", job.at("/error/code").asString());
         assertEquals(
                 job,
                 api.admin

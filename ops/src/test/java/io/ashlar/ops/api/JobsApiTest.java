@@ -3,7 +3,7 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import java.nio.file.Path;
@@ -31,17 +31,18 @@ class JobsApiTest {
         String flatten = "POST /v1/volumes/a-2/flatten"; // no server copies here, so it never ends
         String cancel =
                 "POST /v1/jobs/"
-                        + tenant.withKey("k").send(flatten).expect(202).get("id").asText()
+                        + tenant.withKey("k").send(flatten).expect(202).get("id").asString()
                         + "/cancel";
         api.client("same-prefix", Role.VOLUMES, "a-", Quota.NONE).send(cancel).expect(404);
         api.client("no-prefix", Role.VOLUMES, "", Quota.NONE).send(cancel).expect(403);
 
         JsonNode ended = tenant.await(tenant.withKey("c").send(cancel).expect(200));
 
-        assertEquals("failed", ended.get("state").asText());
+        assertEquals("failed", ended.get("state").asString());
         assertTrue(ended.get("cancelled").asBoolean());
         assertEquals(2, tenant.withKey("k").send(flatten).expect(202).get("attempt").asInt());
-        assertEquals("working", tenant.withKey("c").send(cancel).expect(200).get("phase").asText());
+        assertEquals(
+                "working", tenant.withKey("c").send(cancel).expect(200).get("phase").asString());
         assertTrue(api.admin.send(cancel).expect(200).get("cancelled").asBoolean());
     }
 

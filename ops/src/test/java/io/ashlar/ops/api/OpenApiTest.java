@@ -3,7 +3,7 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,10 +60,10 @@ class OpenApiTest {
             for (var method : path.getValue().properties()) {
                 JsonNode operation = method.getValue();
                 String id =
-                        operation.at("/tags/0").asText()
+                        operation.at("/tags/0").asString()
                                 + "."
-                                + operation.get("operationId").asText();
-                String status = operation.get("responses").fieldNames().next();
+                                + operation.get("operationId").asString();
+                String status = operation.get("responses").propertyNames().iterator().next();
                 JsonNode body = operation.path("requestBody").findPath("schema");
                 facts.add(
                         String.join(
@@ -75,11 +75,11 @@ class OpenApiTest {
                                 status,
                                 type(operation.get("responses").get(status).findPath("schema"))));
                 for (JsonNode parameter : operation.get("parameters")) {
-                    if (parameter.path("in").asText().equals("query")) {
+                    if (parameter.path("in").asString().equals("query")) {
                         facts.add(
                                 id
                                         + "?"
-                                        + parameter.get("name").asText()
+                                        + parameter.get("name").asString()
                                         + " "
                                         + type(parameter.get("schema")));
                     }
@@ -89,7 +89,11 @@ class OpenApiTest {
         }
         for (var schema : api.at("/components/schemas").properties()) {
             List<String> required =
-                    schema.getValue().path("required").valueStream().map(JsonNode::asText).toList();
+                    schema.getValue()
+                            .path("required")
+                            .valueStream()
+                            .map(JsonNode::asString)
+                            .toList();
             for (var field : schema.getValue().get("properties").properties()) {
                 for (String form : List.of("enum", "format", "pattern")) {
                     if (type(field.getValue()).equals("string") && field.getValue().has(form)) {
@@ -120,19 +124,19 @@ class OpenApiTest {
 
     /** Adds the names of all schemas that this one refers to. */
     private static void collect(JsonNode api, JsonNode schema, Set<String> names) {
-        for (String reference : schema.findValuesAsText("$ref")) {
+        for (String reference : schema.findValuesAsString("$ref")) {
             names.add(reference.replaceFirst(".*/", ""));
             collect(api, api.at(reference.substring(1)), names);
         }
     }
 
     private static String type(JsonNode schema) {
-        return switch (schema.path("type").asText()) {
-            case "" -> schema.path("$ref").asText("-").replaceFirst(".*/", "");
+        return switch (schema.path("type").asString()) {
+            case "" -> schema.path("$ref").asString("-").replaceFirst(".*/", "");
             case "array" -> "[" + type(schema.get("items")) + "]";
             case "object" -> "{" + type(schema.get("additionalProperties")) + "}";
             case "string" -> "string"; // its form is a fact of its own
-            case String scalar -> schema.path("format").asText(scalar);
+            case String scalar -> schema.path("format").asString(scalar);
         };
     }
 }

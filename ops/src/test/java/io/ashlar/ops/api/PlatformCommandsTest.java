@@ -3,7 +3,7 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.cli.CommandRunner;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +30,7 @@ class PlatformCommandsTest {
         String tag = run(0, "volume etag db");
         assertEquals(
                 "\"" + tag + "\"",
-                api.admin.send("GET /v1/volumes/db").expect(200).get("etag").asText());
+                api.admin.send("GET /v1/volumes/db").expect(200).get("etag").asString());
         run(0, "volume label db a=b --if-match " + tag);
         for (String change :
                 List.of(
@@ -72,7 +72,7 @@ class PlatformCommandsTest {
     void anOperatorCancelsAJob() {
         run(0, "snapshot clone db@s copy");
         JsonNode job = api.admin.send("POST /v1/volumes/copy/flatten").expect(202);
-        assertTrue(run(0, "job cancel --wait " + job.get("id").asText()).contains("cancelled"));
+        assertTrue(run(0, "job cancel --wait " + job.get("id").asString()).contains("cancelled"));
         api.admin.await(job);
         assertTrue(run(0, "job list").contains("cancelled"));
     }

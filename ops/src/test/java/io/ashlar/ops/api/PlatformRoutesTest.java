@@ -3,7 +3,7 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -91,7 +91,7 @@ class PlatformRoutesTest {
         assertEquals(
                 List.of("a-10"),
                 tenant.list("/v1/snapshots?id=" + group.json().at("/snapshots/0/id"), "volume"));
-        assertEquals(List.of("a-10", "a-1"), follow(group).findValuesAsText("volume"));
+        assertEquals(List.of("a-10", "a-1"), follow(group).findValuesAsString("volume"));
         assertEquals(List.of(), tenant.list("/v1/snapshots?prefix=b"));
         tenant.send(
                         "GET /v1/snapshots?cursor="

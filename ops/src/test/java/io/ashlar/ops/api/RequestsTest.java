@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -118,10 +118,10 @@ class RequestsTest {
     void aMistypedRouteDiffersFromAMissingVolume() {
         assertEquals(
                 "urn:ashlar:error:NOT_FOUND",
-                api.admin.send("GET /v1/volumes/db").expect(404).get("type").asText());
+                api.admin.send("GET /v1/volumes/db").expect(404).get("type").asString());
         assertEquals(
                 "urn:ashlar:error:NOT_FOUND:route",
-                api.admin.send("GET /v1/volumes/db/").expect(404).get("type").asText());
+                api.admin.send("GET /v1/volumes/db/").expect(404).get("type").asString());
     }
 
     @Test
@@ -183,7 +183,7 @@ class RequestsTest {
                         .send("POST", "/v1/volumes", text.getBytes(Charset.forName(charset)))
                         .expect(201);
 
-        assertEquals("<ü>", created.at("/labels/k").asText());
+        assertEquals("<ü>", created.at("/labels/k").asString());
     }
 
     @Test
@@ -194,10 +194,10 @@ class RequestsTest {
 
         JsonNode second =
                 api.admin
-                        .send("GET /v1/volumes?limit=2&cursor=" + first.get("next").asText())
+                        .send("GET /v1/volumes?limit=2&cursor=" + first.get("next").asString())
                         .expect(200);
 
-        assertEquals(List.of("c", "d"), second.get("items").findValuesAsText("name"));
+        assertEquals(List.of("c", "d"), second.get("items").findValuesAsString("name"));
         assertFalse(second.has("next"));
     }
 
@@ -225,7 +225,7 @@ class RequestsTest {
 
         JsonNode page = api.admin.send("GET /v1/events?volume=d&limit=1").expect(200);
 
-        assertEquals(List.of("volume-created"), page.get("items").findValuesAsText("kind"));
+        assertEquals(List.of("volume-created"), page.get("items").findValuesAsString("kind"));
     }
 
     @Test
@@ -323,7 +323,7 @@ class RequestsTest {
                         .send("GET /v1/space?prefix=a-")
                         .expect(200)
                         .at("/volumes/0/parent")
-                        .asText());
+                        .asString());
         for (String target : List.of("space", "space?prefix=a", "volumes/a-db/space")) {
             ApiClient.Reply reply = tenant.send("GET /v1/" + target);
             assertEquals(0, reply.expect(200).path("classes").size());
@@ -375,7 +375,7 @@ class RequestsTest {
                         .send("GET /v1/events?limit=1")
                         .expect(200)
                         .at("/items/0/message")
-                        .asText());
+                        .asString());
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Liveness;
@@ -51,7 +51,7 @@ class RewriteApiTest {
                 List.of("restore of backup db@monday"), api.admin.list("/v1/volumes", "rewrite"));
         assertEquals(
                 "interrupted",
-                api.admin.send("GET " + DB + "/rewrite").expect(200).get("state").asText());
+                api.admin.send("GET " + DB + "/rewrite").expect(200).get("state").asString());
         assertEquals(List.of(), api.admin.list(DB + "/publications"));
         api.admin
                 .send("POST " + DB + "/publications {'node':'n'}")
@@ -60,7 +60,7 @@ class RewriteApiTest {
                 .send("POST " + DB + "/snapshots {'name':'half'}")
                 .expectProblem(409, "IN_USE", "is being rewritten");
 
-        assertEquals("succeeded", job("undo").get("state").asText());
+        assertEquals("succeeded", job("undo").get("state").asString());
 
         api.admin.send("GET " + DB + "/rewrite").expectProblem(404, "NOT_FOUND", "no unfinished");
         api.admin.send("POST " + DB + "/publications {'node':'n'}").expect(201);
@@ -69,6 +69,6 @@ class RewriteApiTest {
     @Test
     void aTokenCannotReadAStoreThatTheInstanceDoesNotOffer() {
         assertTrue(
-                job("finish").at("/error/detail").asText().contains("cannot finish the restore"));
+                job("finish").at("/error/detail").asString().contains("cannot finish the restore"));
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
@@ -51,7 +51,7 @@ class SelectorsApiTest {
                                 .send(set + "'keep':{'last':3,'daily':0},'drillPeriod':'off'}")
                                 .expect(201);
 
-                assertEquals("02:30", changed.get("at").asText());
+                assertEquals("02:30", changed.get("at").asString());
                 assertEquals("{\"last\":3,\"monthly\":12}", changed.get("keep").toString());
             }
         }
@@ -74,7 +74,7 @@ class SelectorsApiTest {
                             tenant.send("POST /v1/backup-schedules/" + schedule.get("id") + "/run")
                                     .expect(202));
 
-            assertEquals("DENIED", job.at("/error/code").asText(), job::toString);
+            assertEquals("DENIED", job.at("/error/code").asString(), job::toString);
         }
     }
 
@@ -85,7 +85,7 @@ class SelectorsApiTest {
             JsonNode selector = api.admin.send(SET).expect(201);
             String path = "/v1/backup-selectors/" + selector.get("id");
             assertEquals(selector, api.admin.send(SET).expect(201));
-            assertEquals("1w", selector.get("drillPeriod").asText());
+            assertEquals("1w", selector.get("drillPeriod").asString());
             assertJobFails(api, path, "no volume has the labels tier=gold");
 
             tenant.send("POST /v1/volumes {'name':'a-db','size':1048576,'labels':{'tier':'gold'}}")
@@ -130,7 +130,7 @@ class SelectorsApiTest {
             JsonNode changed = api.admin.send(set.formatted("'a':'b'", 24)).expect(201);
 
             assertEquals(24, changed.get("keep").asInt());
-            assertEquals("02:30", changed.get("at").asText());
+            assertEquals("02:30", changed.get("at").asString());
             assertEquals(
                     List.of(changed),
                     api.admin

@@ -33,7 +33,7 @@ class UndeleteApiTest {
 
     private String createAndDelete(String name) {
         api.createWithSnapshot(name);
-        String id = api.admin.send("GET /v1/volumes/" + name).expect(200).get("id").asText();
+        String id = api.admin.send("GET /v1/volumes/" + name).expect(200).get("id").asString();
         assertEquals(
                 204,
                 api.admin

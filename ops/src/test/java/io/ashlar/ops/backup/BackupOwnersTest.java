@@ -1,8 +1,9 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -63,7 +64,7 @@ class BackupOwnersTest {
                 "daily":3,"weekly":4,"monthly":5},"drillSeconds":90,"derived":false,"shared":true,"restricted":true}]},\
                 "schedule":{"id":9,"everySeconds":60},"group":5,"groupSize":2}\
                 """;
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.MAPPER;
         Root.Extension read = json.readValue(stored, Root.Extension.class);
 
         assertEquals(stored, json.writeValueAsString(read));

@@ -1,12 +1,12 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Test;
 
 /** Which backups the next one may share data with. */
 class BackupTest {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final ClusterId HERE = new ClusterId(new UUID(1, 1));
     private static final ClusterId REBUILT = new ClusterId(new UUID(2, 2));
@@ -75,9 +73,9 @@ class BackupTest {
 
     @Test
     void isReadButNoBaseIfItDoesNotNameItsCluster() throws IOException {
-        ObjectNode root = JSON.valueToTree(BACKUP);
+        ObjectNode root = Json.MAPPER.valueToTree(BACKUP);
         root.remove("cluster");
-        Backup old = JSON.treeToValue(root, Backup.class);
+        Backup old = Json.MAPPER.treeToValue(root, Backup.class);
         assertEquals(BACKUP.map(), old.map());
         assertFalse(old.isBaseOf(HERE, snapshot(1, 9)));
     }

@@ -1,9 +1,9 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.ops.json.Json;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.ops.testing.MemoryCluster;
@@ -59,7 +59,7 @@ class BlockSizeTest {
     @Test
     void is512InTheRootsOfEarlierVersions() throws IOException {
         String earlier = "{\"sequence\":1,\"timeline\":0,\"full\":true,\"savedBytes\":0}";
-        assertEquals(512, new ObjectMapper().readValue(earlier, Root.Extension.class).blockBytes());
+        assertEquals(512, Json.MAPPER.readValue(earlier, Root.Extension.class).blockBytes());
         assertEquals(512, Root.Extension.NONE.blockBytes());
     }
 }

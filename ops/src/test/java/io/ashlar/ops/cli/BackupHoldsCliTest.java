@@ -1,10 +1,10 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.backup.BackupHold;
@@ -56,7 +56,7 @@ class BackupHoldsCliTest extends CommandRunner {
 
     @Override
     JsonNode json(String line) throws IOException {
-        return new ObjectMapper().readTree(run(0, line + " -o json"));
+        return Json.MAPPER.readTree(run(0, line + " -o json"));
     }
 
     private static List<String> fields(JsonNode object) {
@@ -69,7 +69,7 @@ class BackupHoldsCliTest extends CommandRunner {
         JsonNode pruned = json("prune db --keep 1");
         assertEquals(List.of("volume", "deleted", "bytes", "dryRun", "held"), fields(pruned));
         assertEquals("[\"tuesday\"]", pruned.get("deleted").toString());
-        assertEquals("monday", pruned.at("/held/0/backup").asText());
+        assertEquals("monday", pruned.at("/held/0/backup").asString());
         assertPrints(1, "release " + ID, "still sends heartbeats.*--force");
         assertPrints(0, "release --force " + ID, "released backup 'db@monday'");
     }
@@ -79,7 +79,7 @@ class BackupHoldsCliTest extends CommandRunner {
         hold.close();
         JsonNode listed = json("list db");
         assertEquals(List.of("backups", "damaged", "holds"), fields(listed));
-        assertEquals("false", listed.at("/holds/0/active").asText());
+        assertEquals("false", listed.at("/holds/0/active").asString());
         assertPrints(0, "prune db --keep 1", "1 expired backup is kept.*stopped +a restore");
         assertPrints(1, "delete db@monday --yes", "ashlar backup release " + ID);
         run(0, "release " + ID);

@@ -1,8 +1,8 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -18,8 +18,7 @@ class BenchCommandTest {
             assertEquals(
                     Map.of(50.0, 1.5, 99.9, 20.0),
                     BenchCommand.microseconds(
-                            new ObjectMapper()
-                                    .readTree("{\"50.000000\": 1500, \"99.900000\": 20000}")));
+                            Json.MAPPER.readTree("{\"50.000000\": 1500, \"99.900000\": 20000}")));
         } finally {
             Locale.setDefault(before);
         }

@@ -1,12 +1,12 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -60,19 +60,19 @@ class CliTest extends CommandRunner {
 
         JsonNode shown = json("volume show demo -o json");
 
-        assertEquals("demo", shown.get("name").asText());
+        assertEquals("demo", shown.get("name").asString());
         assertEquals(2 * GIB, shown.get("size").asLong());
         assertTrue(shown.get("coordinator").isNull());
         assertEquals(0, shown.get("epoch").asLong());
         assertEquals(
                 List.of("server-1", "server-2", "server-3"),
-                shown.findValuesAsText("server").stream().sorted().toList());
+                shown.findValuesAsString("server").stream().sorted().toList());
         for (JsonNode mirror : shown.get("mirrors")) {
             assertTrue(mirror.get("inSync").asBoolean());
-            assertFalse(mirror.get("device").asText().isEmpty());
+            assertFalse(mirror.get("device").asString().isEmpty());
         }
         assertEquals(3, shown.get("extents").get(0).get("inSync").size());
-        assertEquals("nbd://127.0.0.1:8001/demo", shown.get("uris").get(0).asText());
+        assertEquals("nbd://127.0.0.1:8001/demo", shown.get("uris").get(0).asString());
     }
 
     @Test
@@ -95,10 +95,10 @@ class CliTest extends CommandRunner {
         run("volume create b --size 1G");
         run("volume create a --size 1G");
 
-        assertEquals(List.of("a", "b"), json("volume list -o json").findValuesAsText("name"));
+        assertEquals(List.of("a", "b"), json("volume list -o json").findValuesAsString("name"));
         succeeds("volume delete a");
         assertEquals("deleted a\n", out);
-        assertEquals(List.of("b"), json("volume list -o json").findValuesAsText("name"));
+        assertEquals(List.of("b"), json("volume list -o json").findValuesAsString("name"));
     }
 
     @Test
@@ -106,8 +106,8 @@ class CliTest extends CommandRunner {
         JsonNode servers = json("-o json server list").get("servers");
 
         assertEquals(3, servers.size());
-        assertEquals("alive", servers.get(0).get("state").asText());
-        assertEquals("/disk1", servers.get(0).get("devices").get(0).get("path").asText());
+        assertEquals("alive", servers.get(0).get("state").asString());
+        assertEquals("/disk1", servers.get(0).get("devices").get(0).get("path").asString());
     }
 
     @Test
@@ -115,7 +115,7 @@ class CliTest extends CommandRunner {
         JsonNode status = json("status -o json");
 
         assertEquals(3, status.get("serversAlive").asInt());
-        assertEquals("catalog", status.get("leader").asText());
+        assertEquals("catalog", status.get("leader").asString());
     }
 
     @Test
@@ -137,7 +137,7 @@ class CliTest extends CommandRunner {
         assertEquals(0, status.get("problems").size());
 
         ashlar(1, "doctor -o json");
-        JsonNode doctor = new ObjectMapper().readTree(out);
+        JsonNode doctor = Json.MAPPER.readTree(out);
         assertEquals(status.get("versions"), doctor.get("versions"));
         assertTrue(doctor.get("problems").toString().contains(versions), out);
     }
@@ -151,10 +151,10 @@ class CliTest extends CommandRunner {
                 "server-2 is in maintenance mode until 1970-01-01T00:30:01Z and can be stopped",
                 out.strip());
         fails("volume 'demo' would keep 1 of 3 copies", "server maintenance enter server-3");
-        assertEquals("maintenance", json("status -o json").at("/problems/0/kind").asText());
+        assertEquals("maintenance", json("status -o json").at("/problems/0/kind").asString());
         assertEquals(
                 "1970-01-01T00:30:01Z",
-                json("server list -o json").at("/servers/1/maintenance/until").asText());
+                json("server list -o json").at("/servers/1/maintenance/until").asString());
 
         catalog.expire(2);
         run("server list");
@@ -177,7 +177,8 @@ class CliTest extends CommandRunner {
         assertTrue(out.contains("add a server"), out);
         succeeds("server list", "add a server");
         assertEquals(
-                "drain-stuck", json("status -o json").get("problems").get(0).get("kind").asText());
+                "drain-stuck",
+                json("status -o json").get("problems").get(0).get("kind").asString());
     }
 
     @Test
@@ -186,7 +187,7 @@ class CliTest extends CommandRunner {
         catalog.expire(3);
 
         JsonNode volume = json("volume list -o json").get("volumes").get(0);
-        assertEquals("degraded", volume.get("health").asText());
+        assertEquals("degraded", volume.get("health").asString());
         assertEquals(3, volume.get("mirrorsInSync").asInt());
         assertEquals(2, volume.get("mirrorsReachable").asInt());
         succeeds("volume list", "degraded 2/3");
@@ -253,10 +254,10 @@ class CliTest extends CommandRunner {
     void givesErrorsAsJsonWhereJsonIsAskedFor() throws Exception {
         ashlar(1, "volume show none -o json");
 
-        JsonNode error = new ObjectMapper().readTree(err).get("error");
-        assertEquals("NOT_FOUND", error.get("code").asText());
+        JsonNode error = Json.MAPPER.readTree(err).get("error");
+        assertEquals("NOT_FOUND", error.get("code").asString());
         assertEquals(2, error.get("number").asInt());
-        assertTrue(error.get("message").asText().contains("none"));
+        assertTrue(error.get("message").asString().contains("none"));
     }
 
     @Test
@@ -311,9 +312,9 @@ class CliTest extends CommandRunner {
                     {"volume", "create", "demo", "--size", "two", "--output=json"}
                 }) {
             assertEquals(2, run(words));
-            JsonNode error = new ObjectMapper().readTree(err).get("error");
-            assertEquals("INVALID", error.get("code").asText());
-            assertTrue(error.get("message").asText().contains("--size"), err);
+            JsonNode error = Json.MAPPER.readTree(err).get("error");
+            assertEquals("INVALID", error.get("code").asString());
+            assertTrue(error.get("message").asString().contains("--size"), err);
         }
     }
 
@@ -341,8 +342,8 @@ class CliTest extends CommandRunner {
         succeeds(accepted, "abandoned: " + lost);
         JsonNode kept =
                 json("volume show demo -o json").get("extents").get(0).get("overrides").get(0);
-        assertEquals("burnt", kept.get("reason").asText());
-        assertEquals("ann", kept.get("operator").asText());
+        assertEquals("burnt", kept.get("reason").asString());
+        assertEquals("ann", kept.get("operator").asString());
         assertTrue(kept.get("waits").asBoolean());
         run("volume show demo");
         assertTrue(out.contains("overrides by operators"), out);
@@ -358,8 +359,9 @@ class CliTest extends CommandRunner {
         succeeds("volume create db --size 1GiB");
         catalog.expire(2);
         JsonNode events = json("events --server server-2 --json").get("events");
-        assertEquals(List.of("server-joined", "server-gone"), events.findValuesAsText("kind"), out);
-        assertEquals("1970-01-01T00:00:01Z", events.get(1).get("at").asText());
+        assertEquals(
+                List.of("server-joined", "server-gone"), events.findValuesAsString("kind"), out);
+        assertEquals("1970-01-01T00:00:01Z", events.get(1).get("at").asString());
         succeeds("events --volume db");
         assertTrue(out.endsWith("  volume db was created, 1GiB\n"), out);
         succeeds("events --last 1");

@@ -1,11 +1,11 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.Session;
 import java.io.IOException;
@@ -155,7 +155,7 @@ public class CommandRunner {
 
     /** Parses the output of a line that asks for JSON. */
     JsonNode json(String line) throws IOException {
-        return new ObjectMapper().readTree(succeeds(line));
+        return Json.MAPPER.readTree(succeeds(line));
     }
 
     /** Returns the command lines that a message advises, without the word "ashlar". */

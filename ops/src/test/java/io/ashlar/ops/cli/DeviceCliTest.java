@@ -1,12 +1,12 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
@@ -118,7 +118,7 @@ class DeviceCliTest extends CommandRunner {
         List<String> words = new ArrayList<>(List.of("device", "-o", "json"));
         words.addAll(List.of(args));
         assertEquals(code, run(words.toArray(String[]::new)), () -> out + err);
-        return new ObjectMapper().readTree(out);
+        return Json.MAPPER.readTree(out);
     }
 
     /** Asserts that the command fails with one line that contains all {@code parts}. */
@@ -136,12 +136,12 @@ class DeviceCliTest extends CommandRunner {
     void inspectShowsWhatTheMappingTablesNeed() throws IOException {
         JsonNode shown = json(0, "inspect", device.toString());
 
-        assertEquals(CLUSTER.toString(), shown.get("cluster").asText());
+        assertEquals(CLUSTER.toString(), shown.get("cluster").asString());
         assertTrue(shown.get("clean").asBoolean());
         JsonNode mirror = shown.get("mirrors").get(1);
         assertEquals(12, mirror.get("id").asLong());
         assertEquals(7, mirror.get("volume").asLong());
-        assertEquals("files", mirror.get("volumeName").asText());
+        assertEquals("files", mirror.get("volumeName").asString());
         assertEquals(VOLUME_BYTES, mirror.get("volumeSize").asLong());
         assertEquals(22, mirror.get("extent").asLong());
         assertEquals(2, mirror.get("extentIndex").asInt());

@@ -28,7 +28,7 @@ class HealthCliTest extends OnFakeSite {
         site.write("db", FakeServer.CAPACITY);
         assertContains(ashlar("volume list"), "no space");
         assertContains(condition(), "'readable':'yes','writable':'no'", "'causes':['device-full']");
-        assertEquals("healthy", json(0, "volume list").at("/volumes/0/health").asText());
+        assertEquals("healthy", json(0, "volume list").at("/volumes/0/health").asString());
         assertContains(ashlar("status"), "volumes unavailable 0, not writable 1");
     }
 

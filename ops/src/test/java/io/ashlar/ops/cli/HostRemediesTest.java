@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -96,8 +96,8 @@ class HostRemediesTest extends Remedies {
                 site.server("server-3").address + " yes down",
                 "paths of nqn.reader to db@s: disconnected");
         JsonNode shown = json(0, "volume show db");
-        assertEquals("db", shown.get("name").asText());
-        assertEquals("degraded", shown.at("/hostPaths/0/state").asText());
+        assertEquals("db", shown.get("name").asString());
+        assertEquals("degraded", shown.at("/hostPaths/0/state").asString());
         assertEquals(3, shown.at("/hostPaths/1/paths").size());
         assertContains(
                 ashlar("explain db"),

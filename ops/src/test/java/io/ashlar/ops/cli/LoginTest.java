@@ -198,7 +198,7 @@ class LoginTest extends CommandRunner {
     void aConditionalChangeWorksOnce() throws IOException {
         logIn(Role.VOLUMES, "a-");
         api.cluster.create("a-1", 1);
-        String tag = json("volume etag a-1 -o json").get("etag").asText();
+        String tag = json("volume etag a-1 -o json").get("etag").asString();
         succeeds("volume grow a-1 --size 2MiB --if-match " + tag);
         fails("has changed", "volume delete a-1 --if-match " + tag);
     }

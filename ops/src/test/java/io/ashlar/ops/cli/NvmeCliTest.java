@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
@@ -87,18 +87,18 @@ class NvmeCliTest extends CommandRunner {
     void aPublicationRequiresAuthenticationUntilThatIsTurnedOff() throws IOException {
         String publish = "volume publish db --json --host " + HOST;
         JsonNode plain = json(publish);
-        assertEquals("false", plain.get("requireAuth").asText());
+        assertEquals("false", plain.get("requireAuth").asString());
 
         catalog.ask(
                 new Query.ReportPaths(
                         SERVER.server(), SERVER.nonce(), 0, List.of(), List.of(), true));
         JsonNode required = json(publish + " --require-auth on");
-        assertEquals("true", required.get("requireAuth").asText());
+        assertEquals("true", required.get("requireAuth").asString());
         assertEquals(plain.get("subsystem"), required.get("subsystem"));
         assertContains(succeeds("volume publish db --host " + HOST), "--dhchap-secret SECRET");
 
         assertContains(succeeds("volume show db"), HOST + " must authenticate for db");
-        assertEquals(HOST, json("-o json volume show db").at("/authRequired/0/host").asText());
+        assertEquals(HOST, json("-o json volume show db").at("/authRequired/0/host").asString());
 
         assertEquals(plain, json(publish + " --require-auth off"));
         assertEquals(0, json("-o json volume show db").get("authRequired").size());
@@ -115,9 +115,9 @@ class NvmeCliTest extends CommandRunner {
         assertContains(text, "  nvme connect " + options + " -n " + DB + "\n");
         assertContains(text, device);
         JsonNode again = json("volume publish db --json --host " + HOST);
-        assertEquals(DB.toString(), again.path("subsystem").asText());
-        assertEquals(DB.namespaceUuid().toString(), again.path("uuid").asText());
-        assertEquals(device, again.path("device").asText());
+        assertEquals(DB.toString(), again.path("subsystem").asString());
+        assertEquals(DB.namespaceUuid().toString(), again.path("uuid").asString());
+        assertEquals(device, again.path("device").asString());
         assertEquals("[\"[::1]:4420\"]", again.path("addresses").toString());
     }
 
@@ -131,8 +131,8 @@ class NvmeCliTest extends CommandRunner {
         assertContains(text, "-q " + HOST + " --ctrl-loss-tmo -1 -n " + DB + ":p3\n");
         assertContains(text, "nvme disconnect");
         JsonNode shown = json("-o json volume show db");
-        assertEquals(HOST, shown.at("/publications/0/node").asText());
-        assertEquals(DB + ":p3", shown.at("/nvme/0/subsystem").asText());
+        assertEquals(HOST, shown.at("/publications/0/node").asString());
+        assertEquals(DB + ":p3", shown.at("/nvme/0/subsystem").asString());
         assertEquals(first.path("device"), shown.at("/nvme/0/device"));
         succeeds("volume unpublish db --host " + HOST);
         assertEquals(List.of(), db().publications().rows());
@@ -166,7 +166,7 @@ class NvmeCliTest extends CommandRunner {
                 succeeds("volume publish db --node vm --shared"), "nbd://127.0.0.1:8001/db:1");
         assertEquals(
                 "db:2",
-                json("volume publish db --node vm2 --shared --json").path("export").asText());
+                json("volume publish db --node vm2 --shared --json").path("export").asString());
     }
 
     @Test
@@ -188,10 +188,10 @@ class NvmeCliTest extends CommandRunner {
 
         JsonNode shown = json("-o json volume show db");
         assertEquals(4096, shown.path("blockSize").asInt());
-        assertEquals(List.of("db", "db@s"), shown.path("nvme").findValuesAsText("name"));
+        assertEquals(List.of("db", "db@s"), shown.path("nvme").findValuesAsString("name"));
         assertEquals(
                 List.of(DB.toString(), DB + ":2"),
-                shown.path("nvme").findValuesAsText("subsystem"));
+                shown.path("nvme").findValuesAsString("subsystem"));
         assertContains(succeeds("volume show db"), "NVMe, at [::1]:4420");
         assertContains(out, "block size\n4096 bytes");
         assertContains(succeeds("server list"), "[::1]:4420");
@@ -200,7 +200,7 @@ class NvmeCliTest extends CommandRunner {
         succeeds("volume unpublish db@s --host " + HOST);
         assertEquals(
                 List.of("db"),
-                json("-o json volume show db").path("nvme").findValuesAsText("name"));
+                json("-o json volume show db").path("nvme").findValuesAsString("name"));
         listen(Optional.empty());
         assertFalse(succeeds("server list").contains("NVME"), out);
     }

@@ -1,10 +1,10 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.ServerId;
@@ -41,7 +41,7 @@ abstract class OnFakeSite extends CommandRunner {
     }
 
     JsonNode json(int code, String line) throws IOException {
-        return new ObjectMapper().readTree(ashlar(code, line + " -o json"));
+        return Json.MAPPER.readTree(ashlar(code, line + " -o json"));
     }
 
     /** Splits a line as a shell does, and fails if a shell would expand any of it. */

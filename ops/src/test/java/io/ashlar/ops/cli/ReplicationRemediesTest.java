@@ -3,7 +3,7 @@ package io.ashlar.ops.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DamagedPage;
 import io.ashlar.metadata.model.KeptPoint;
@@ -115,7 +115,7 @@ class ReplicationRemediesTest extends Remedies {
         assertEquals(
                 List.of("no", "no", cause),
                 Stream.of("/readable", "/writable", "/causes/0")
-                        .map(at -> condition.at(at).asText())
+                        .map(at -> condition.at(at).asString())
                         .toList());
     }
 
@@ -222,7 +222,7 @@ class ReplicationRemediesTest extends Remedies {
     }
 
     private List<String> roles() throws IOException {
-        return json(0, "replication list").findValuesAsText("role");
+        return json(0, "replication list").findValuesAsString("role");
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -43,7 +43,7 @@ class SelectorCliTest extends CommandRunner {
         succeeds("volume label data tier=gold team=a");
         succeeds(schedule, "data", "every 1d to /b, drill every 1w", "7 daily", "1 scheduled");
         JsonNode list = json("backup schedules");
-        assertEquals("gold", list.at("/selectors/0/labels/tier").asText());
+        assertEquals("gold", list.at("/selectors/0/labels/tier").asString());
         assertEquals(catalog.job().id(), list.at("/selectors/0/schedules/0").asLong());
         assertEquals(catalog.job().id(), list.at("/schedules/0/id").asLong());
         assertEquals(1, json("backup schedules --label team=a").get("selectors").size());

@@ -175,11 +175,11 @@ class ServerRemediesTest extends Remedies {
         create("db", 3);
         site.change("server-1", server -> server.disk().fileSystemFull = true);
         assertEquals(
-                "yes", json("-o json volume list").at("/volumes/0/condition/writable").asText());
+                "yes", json("-o json volume list").at("/volumes/0/condition/writable").asString());
         assertEquals(new Answer.Outages(0, 0), site.ask(new Query.CountOutages()));
         site.stop("server-2");
         assertEquals(
-                "no", json("-o json volume list").at("/volumes/0/condition/writable").asText());
+                "no", json("-o json volume list").at("/volumes/0/condition/writable").asString());
         assertEquals(new Answer.Outages(0, 1), site.ask(new Query.CountOutages()));
     }
 

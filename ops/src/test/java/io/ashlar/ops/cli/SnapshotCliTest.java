@@ -1,13 +1,13 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -114,7 +114,7 @@ class SnapshotCliTest extends CommandRunner {
     private List<String> names(String line) throws Exception {
         List<String> names = new ArrayList<>();
         for (JsonNode s : json(line).get("snapshots")) {
-            names.add(s.get("volume").asText() + "@" + s.get("name").asText());
+            names.add(s.get("volume").asString() + "@" + s.get("name").asString());
         }
         return names;
     }
@@ -170,7 +170,7 @@ class SnapshotCliTest extends CommandRunner {
         succeeds("snapshot clone data@a trial");
         succeeds("volume show trial", "\nclone of\ndata@a");
         succeeds("volume show data -o json");
-        assertTrue(new ObjectMapper().readTree(out).get("origin").isNull(), out);
+        assertTrue(Json.MAPPER.readTree(out).get("origin").isNull(), out);
     }
 
     @Test
@@ -201,7 +201,7 @@ class SnapshotCliTest extends CommandRunner {
         succeeds("snapshot clone data@a trial");
         succeeds("snapshot create trial@early");
         succeeds("volume flatten trial --no-wait -o json");
-        assertFalse(new ObjectMapper().readTree(out).get("flattened").asBoolean(true), out);
+        assertFalse(Json.MAPPER.readTree(out).get("flattened").asBoolean(true), out);
         assertNotEquals(0, run("volume flatten trial --timeout 0"));
         assertTrue(err.contains("continues in the background"), err);
 
@@ -264,7 +264,7 @@ class SnapshotCliTest extends CommandRunner {
         assertEquals(group, made.get(0).get("group").asLong());
         assertEquals(group, made.get(1).get("group").asLong());
         run("snapshot create log@c -o json");
-        made = new ObjectMapper().readTree(out).get("snapshots");
+        made = Json.MAPPER.readTree(out).get("snapshots");
         assertEquals(0, made.get(0).get("group").asLong());
         fails("'data' is named twice", "snapshot create data@c data@d");
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -137,7 +137,7 @@ class SpaceCliTest extends CommandRunner {
                 out, "golden 16MiB 1 8MiB 10MiB 2MiB 2MiB -\nvm1 16MiB 1 0B 0B 0B 0B golden@v1");
         assertContains(succeeds("snapshot list golden"), "taken - 8MiB 0B");
         JsonNode shown = json("volume show golden");
-        assertEquals("golden", shown.path("name").asText());
+        assertEquals("golden", shown.path("name").asString());
         assertEquals(10 * MIB, shown.at("/space/volume/usedBytes").asLong());
     }
 
@@ -145,16 +145,16 @@ class SpaceCliTest extends CommandRunner {
     void dfSelectsAndPages() throws IOException {
         reportSizes();
         JsonNode first = json("df --limit 2");
-        JsonNode second = json("df --limit 2 --after " + first.path("next").asText());
-        assertEquals(List.of("golden", "vm1"), first.path("volumes").findValuesAsText("name"));
-        assertEquals(List.of("vm2"), second.path("volumes").findValuesAsText("name"));
+        JsonNode second = json("df --limit 2 --after " + first.path("next").asString());
+        assertEquals(List.of("golden", "vm1"), first.path("volumes").findValuesAsString("name"));
+        assertEquals(List.of("vm2"), second.path("volumes").findValuesAsString("name"));
         assertTrue(second.path("next").isNull());
         assertEquals(
                 List.of("golden"),
-                json("df --device-class OLD").path("volumes").findValuesAsText("name"));
+                json("df --device-class OLD").path("volumes").findValuesAsString("name"));
         assertEquals(
                 List.of("vm1", "vm2"),
-                json("df --prefix vm").path("volumes").findValuesAsText("name"));
+                json("df --prefix vm").path("volumes").findValuesAsString("name"));
         fails("no device has the class 'odl'; the classes are new, old", "df --device-class odl");
         fails("no volume's name begins with 'mv'", "df --prefix mv");
         fails("is not the cursor of a page", "df --after vm1");

@@ -1,11 +1,12 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.error.ErrorCode;
@@ -114,8 +115,8 @@ class StoreCliTest extends CommandRunner {
 
         fails("not restored: db", "-o json backup restore-all --mirrors 5 --store " + store);
 
-        ObjectMapper json = new ObjectMapper();
-        assertContains(json.readTree(out).at("/warnings/0").asText(), "is damaged");
+        ObjectMapper json = Json.MAPPER;
+        assertContains(json.readTree(out).at("/warnings/0").asString(), "is damaged");
         assertFalse(json.readTree(err).isEmpty());
     }
 

@@ -1,12 +1,12 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.cli.support.BundleEntry;
@@ -70,7 +70,7 @@ class SupportBundleTest extends OnFakeSite {
         assertContains(files.getOrDefault("cluster/events.json", ""), "db");
         for (Map.Entry<String, String> file : files.entrySet()) {
             if (file.getKey().endsWith(".json")) {
-                assertTrue(new ObjectMapper().readTree(file.getValue()).isObject(), file::getKey);
+                assertTrue(Json.MAPPER.readTree(file.getValue()).isObject(), file::getKey);
             }
         }
     }
@@ -123,8 +123,8 @@ class SupportBundleTest extends OnFakeSite {
                         .forEach(secret -> assertFalse(text.contains(secret), name + ": " + text)));
         assertContains(out, "runner.conf is malformed");
         assertContains(files.getOrDefault("machine/server.log", ""), "@s3.example/bucket");
-        JsonNode volumes = new ObjectMapper().readTree(files.get("cluster/volume-list.json"));
-        assertEquals("password=[removed]", volumes.findPath("note").asText());
+        JsonNode volumes = Json.MAPPER.readTree(files.get("cluster/volume-list.json"));
+        assertEquals("password=[removed]", volumes.findPath("note").asString());
     }
 
     @Test

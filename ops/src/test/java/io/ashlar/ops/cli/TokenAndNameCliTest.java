@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
@@ -54,7 +54,7 @@ class TokenAndNameCliTest extends CommandRunner {
                 secret,
                 json("token create brief --role viewer --expires 1h --json")
                         .path("secret")
-                        .asText(secret));
+                        .asString(secret));
         now += Duration.ofHours(1).toMillis();
         assertTrue(json("token list --json").at("/tokens/0/expired").asBoolean());
         fails("cannot have a prefix", "token create root --role admin --prefix d");
@@ -117,7 +117,7 @@ class TokenAndNameCliTest extends CommandRunner {
                         new BackupRow(DB, new SnapshotId(1), now, "/store", "b", List.of()), 0, 0));
         assertEquals(
                 List.of("former-names", "backups"),
-                json("-o json volume rename db new").path("problems").findValuesAsText("kind"));
+                json("-o json volume rename db new").path("problems").findValuesAsString("kind"));
         assertContains(succeeds("volume show new"), "reserved for NBD clients\ndb");
         fails("was renamed to 'new'", "volume show db");
         fails("in use on server 'server-1'", "volume rename new new --force");
@@ -136,8 +136,8 @@ class TokenAndNameCliTest extends CommandRunner {
         assertContains(succeeds("volume show db"), "labels\ntier=gold\n");
 
         JsonNode listed = json("-o json volume list --label tier=gold --label url=a=b- --limit 1");
-        assertEquals(List.of("db"), listed.findValuesAsText("name"));
-        assertEquals("gold", listed.at("/volumes/0/labels/tier").asText());
+        assertEquals(List.of("db"), listed.findValuesAsString("name"));
+        assertEquals("gold", listed.at("/volumes/0/labels/tier").asString());
         fails("is not KEY=VALUE", "volume label db tier");
         fails("given twice", "volume label db k=1 k=2");
         fails("is not KEY=VALUE", "volume list --label tier");

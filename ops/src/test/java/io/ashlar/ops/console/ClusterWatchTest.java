@@ -4,8 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -14,7 +13,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.explain.Overview;
 import io.ashlar.ops.report.ExplainReport;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,14 +28,12 @@ import org.junit.jupiter.api.Test;
 /** Tests the console's data, and the queries that it costs. */
 class ClusterWatchTest {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private final AtomicLong now = new AtomicLong();
     private final MemoryCluster cluster = MemoryCluster.withMarkup();
     private final ConsoleSite site = new ConsoleSite(new ClusterWatch(cluster, List::of, now::get));
 
     private JsonNode get(String path) throws IOException {
-        return JSON.readTree(site.data(path).orElseThrow().bytes(false));
+        return Json.MAPPER.readTree(site.data(path).orElseThrow().bytes(false));
     }
 
     private JsonNode list(String after, String filter) throws IOException {
@@ -57,16 +54,16 @@ class ClusterWatchTest {
         cluster.submit(new Command.ExpireServer(new ServerId("server-1"), 1));
 
         JsonNode first = list("", "");
-        JsonNode second = list(first.get("next").asText(), "");
+        JsonNode second = list(first.get("next").asString(), "");
 
         assertEquals(VolumePage.ROWS, second.get("skipped").asInt());
         assertTrue(second.get("next").isNull());
-        List<String> names = new ArrayList<>(first.findValuesAsText("name"));
-        names.addAll(second.findValuesAsText("name"));
+        List<String> names = new ArrayList<>(first.findValuesAsString("name"));
+        names.addAll(second.findValuesAsString("name"));
         assertEquals(2 * VolumePage.ROWS, names.size());
         assertEquals(names.size(), names.stream().distinct().count());
-        assertEquals("unavailable", first.at("/volumes/0/health").asText());
-        assertEquals("healthy", second.findValuesAsText("health").getLast());
+        assertEquals("unavailable", first.at("/volumes/0/health").asString());
+        assertEquals("healthy", second.findValuesAsString("health").getLast());
     }
 
     @Test
@@ -82,7 +79,7 @@ class ClusterWatchTest {
     void aSearchFindsLabels() throws IOException {
         create(3);
         cluster.submit(new Command.SetLabels("volume-1", Map.of("team", "Zürich/../?"), Set.of()));
-        assertEquals(List.of("volume-1"), list("", "team=zürich/../?").findValuesAsText("name"));
+        assertEquals(List.of("volume-1"), list("", "team=zürich/../?").findValuesAsString("name"));
     }
 
     @Test
@@ -121,7 +118,7 @@ class ClusterWatchTest {
         cluster.submit(new Command.ExpireServer(new ServerId("server-1"), 1));
         JsonNode state = get("/state.json").get("cluster");
         assertEquals(2 * CachedQuery.ROWS_PER_SECOND, state.at("/unhealthy/degraded").asInt());
-        assertEquals("degraded", list("", "").at("/volumes/0/health").asText());
+        assertEquals("degraded", list("", "").at("/volumes/0/health").asString());
 
         long afterFault = cluster.asked(Query.ListVolumes.class);
         now.addAndGet(CachedQuery.FRESH_NANOS);
@@ -142,7 +139,8 @@ class ClusterWatchTest {
         JsonNode state = get("/state.json").get("cluster");
 
         assertEquals(
-                JSON.readTree(Json.line(new ExplainReport(all.troubles(), all.unexplained()))),
+                Json.MAPPER.readTree(
+                        Json.line(new ExplainReport(all.troubles(), all.unexplained()))),
                 state.get("explain"));
         assertEquals(1, state.at("/unhealthy/unavailable").asInt());
     }
@@ -157,7 +155,7 @@ class ClusterWatchTest {
         JsonNode summary = get("/snapshots.json");
         assertEquals(count, summary.get("total").asInt());
         assertEquals(SnapshotSummary.SHOWN, summary.get("newest").size());
-        assertEquals("volume-1000", summary.at("/newest/0/volume").asText());
+        assertEquals("volume-1000", summary.at("/newest/0/volume").asString());
     }
 
     @Test
@@ -170,7 +168,7 @@ class ClusterWatchTest {
                 new BackupRow(snapshot.volume(), snapshot.id(), 1, "/backups", "monday", List.of());
         cluster.submit(new Command.RecordBackup(backup, 0, 0));
 
-        String ids = String.join(",", list("", "").findValuesAsText("id"));
+        String ids = String.join(",", list("", "").findValuesAsString("id"));
 
         assertEquals(
                 "{\"" + snapshot.volume().value() + "\":1}",
@@ -190,7 +188,7 @@ class ClusterWatchTest {
         assertEquals(BackupSummary.SHOWN + 1, summary.get("total").asInt());
         assertEquals(1, summary.get("failing").asInt());
         assertEquals(BackupSummary.SHOWN, summary.at("/first/schedules").size());
-        assertEquals("volume-20", summary.at("/first/schedules/0/volumes/0").asText());
+        assertEquals("volume-20", summary.at("/first/schedules/0/volumes/0").asString());
         assertEquals(0, cluster.asked(Query.ListVolumes.class));
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.console;
 
+import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -92,7 +92,7 @@ class ConsoleTest {
     void servesOnlyTheRoutesThatTellNothingOfCredentials() throws IOException {
         List<String> served = new ArrayList<>();
         for (var route :
-                new ObjectMapper()
+                Json.MAPPER
                         .readTree(Path.of("docs/openapi.json").toFile())
                         .get("paths")
                         .properties()) {

@@ -1,7 +1,7 @@
 package io.ashlar.ops.csi;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -22,8 +22,6 @@ public final class FakeApiServer implements AutoCloseable {
 
     /** The time at which each PersistentVolume entered its phase. */
     public static final String PHASE_TIME = "2026-01-01T00:00:00Z";
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     public final List<JsonNode> events = new CopyOnWriteArrayList<>();
 
@@ -132,7 +130,7 @@ public final class FakeApiServer implements AutoCloseable {
                     .equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
                 answer(exchange, 403, Map.of("reason", "Forbidden", "message", "not allowed"));
             } else if (exchange.getRequestMethod().equals("POST") && path.endsWith("/events")) {
-                events.add(JSON.readTree(exchange.getRequestBody()));
+                events.add(Json.MAPPER.readTree(exchange.getRequestBody()));
                 answer(exchange, 201, Map.of());
             } else if (path.equals("/api/v1/persistentvolumes")) {
                 answer(
@@ -157,7 +155,7 @@ public final class FakeApiServer implements AutoCloseable {
     }
 
     private static void answer(HttpExchange exchange, int status, Object body) throws IOException {
-        byte[] bytes = JSON.writeValueAsBytes(body);
+        byte[] bytes = Json.MAPPER.writeValueAsBytes(body);
         exchange.sendResponseHeaders(status, bytes.length);
         exchange.getResponseBody().write(bytes);
     }

@@ -1,8 +1,8 @@
 package io.ashlar.ops.csi;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.csi.kubernetes.Api;
@@ -46,11 +46,7 @@ public final class MemoryApi implements Api {
     public synchronized ObjectNode put(Ref name, String json) {
         ObjectNode object =
                 objects.computeIfAbsent(name, _ -> stamp(name.newObject(), "uid-" + ++version));
-        try {
-            Metadata.JSON.readerForUpdating(object).readValue(json.replace('\'', '"'));
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(json, e);
-        }
+        Json.MAPPER.readerForUpdating(object).readValue(json.replace('\'', '"'));
         return stamp(object, Metadata.uid(object)).deepCopy();
     }
 
@@ -65,8 +61,9 @@ public final class MemoryApi implements Api {
     /** The reasons and messages of the events of the objects with this name. */
     public List<String> events(String name) {
         return list(Kind.EVENT, "", Map.of()).stream()
-                .filter(event -> event.at("/involvedObject/name").asText().equals(name))
-                .map(event -> event.path("reason").asText() + ": " + event.path("message").asText())
+                .filter(event -> event.at("/involvedObject/name").asString().equals(name))
+                .map(event ->
+                        event.path("reason").asString() + ": " + event.path("message").asString())
                 .toList();
     }
 
@@ -103,7 +100,7 @@ public final class MemoryApi implements Api {
                         .map(field -> field.split("=", 2))
                         .allMatch(field ->
                                 object.at("/" + field[0].replace('.', '/'))
-                                        .asText()
+                                        .asString()
                                         .equals(field[1]));
     }
 
@@ -113,7 +110,7 @@ public final class MemoryApi implements Api {
             throw new StorageException(ErrorCode.CONFLICT, "it exists");
         }
         ObjectNode created = stamp(object.deepCopy(), "uid-" + ++version);
-        if (kind == Kind.SERVICE && created.at("/spec/clusterIP").asText().isEmpty()) {
+        if (kind == Kind.SERVICE && created.at("/spec/clusterIP").asString().isEmpty()) {
             created.withObject("/spec").put("clusterIP", "10.96.0." + version % 250);
         }
         return store(kind, created);

@@ -6,11 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.Printable;
 import io.ashlar.ops.report.EventsReport;
 import io.ashlar.ops.report.HoldsReport;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import io.ashlar.ops.report.Report;
 import java.io.IOException;
 import java.util.List;
@@ -59,9 +58,6 @@ class EscapedOutputTest {
     void escapedJsonKeepsItsMeaning() throws IOException {
         assertEquals(
                 TEXT,
-                new ObjectMapper()
-                        .readTree(Printable.lines(Json.text(List.of(TEXT))))
-                        .get(0)
-                        .asText());
+                Json.MAPPER.readTree(Printable.lines(Json.text(List.of(TEXT)))).get(0).asString());
     }
 }

@@ -1,7 +1,8 @@
 package io.ashlar.ops.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.ops.nvmeclient.Controller;
 import io.ashlar.ops.nvmeclient.HostOptions;
@@ -27,7 +28,7 @@ final class LoadProcess {
     private LoadProcess() {}
 
     public static void main(String[] arguments) throws IOException {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.MAPPER;
         BufferedReader jobs =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         EventLoop nbdLoop =
@@ -37,16 +38,17 @@ final class LoadProcess {
         try (Initiator initiator = new Initiator(HostOptions.of(arguments[0]))) {
             for (String line = jobs.readLine(); line != null; line = jobs.readLine()) {
                 JsonNode job = json.readTree(line);
-                HostPort address = HostPort.parse(job.get("address").asText());
+                HostPort address = HostPort.parse(job.get("address").asString());
                 Map<String, Number> result;
                 if (job.has("subsystem")) {
                     try (Controller controller =
-                            initiator.connect(address, job.get("subsystem").asText())) {
+                            initiator.connect(address, job.get("subsystem").asString())) {
                         result = run(new NvmeBlockClient(initiator.loop(), controller), job);
                     }
                 } else {
                     try (NbdBlockClient client =
-                            NbdBlockClient.connect(nbdLoop, address, job.get("export").asText())) {
+                            NbdBlockClient.connect(
+                                    nbdLoop, address, job.get("export").asString())) {
                         result = run(client, job);
                     }
                 }

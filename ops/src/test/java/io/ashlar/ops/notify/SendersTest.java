@@ -1,13 +1,13 @@
 package io.ashlar.ops.notify;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.common.crypt.SealingKey;
@@ -108,16 +108,16 @@ final class SendersTest {
     @Test
     void aWebhookGetsTheProblemsAsJson() throws Exception {
         Request request = post(Kind.WEBHOOK, 204);
-        JsonNode body = new ObjectMapper().readTree(request.body);
+        JsonNode body = Json.MAPPER.readTree(request.body);
         assertEquals("Bearer token", request.headers.getFirst("Authorization"));
-        assertEquals("firing", body.get("status").asText());
-        assertEquals("stopped", body.get("severity").asText());
-        assertEquals(NAME, body.at("/began/0/subject").asText());
+        assertEquals("firing", body.get("status").asString());
+        assertEquals("stopped", body.get("severity").asString());
+        assertEquals(NAME, body.at("/began/0/subject").asString());
     }
 
     @Test
     void slackGetsNoMentionAndNtfyNoFurtherHeader() throws Exception {
-        String text = new ObjectMapper().readTree(post(Kind.SLACK, 200).body).get("text").asText();
+        String text = Json.MAPPER.readTree(post(Kind.SLACK, 200).body).get("text").asString();
         assertTrue(text.contains("&lt;!channel&gt;") && !text.contains("<"), text);
         assertTrue(text.matches("```[^`]*```"), text);
         Headers headers = post(Kind.NTFY, 200).headers;

@@ -3,7 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +61,7 @@ class AddressChangeIT {
 
     private static List<String> followers(Pods pods) {
         String leader =
-                LocalCluster.json(pods.ashlar("status", "-o", "json")).get("leader").asText();
+                LocalCluster.json(pods.ashlar("status", "-o", "json")).get("leader").asString();
         return Pods.PEERS.stream().filter(peer -> !leader.startsWith(peer)).toList();
     }
 
@@ -93,7 +93,7 @@ class AddressChangeIT {
 
     /** The coordinator moves to a new address, and another server to the one that it had. */
     private static void moveTwoServers(Pods pods, Writer writer) {
-        String coordinator = volume(pods).get("coordinator").asText();
+        String coordinator = volume(pods).get("coordinator").asString();
         int vacated = pods.host(coordinator);
         pods.program(coordinator).terminate();
         String log = pods.program(coordinator).end(LIMIT);
@@ -127,7 +127,7 @@ class AddressChangeIT {
 
     private static boolean isInSync(JsonNode volume, String server) {
         for (JsonNode mirror : volume.get("mirrors")) {
-            if (mirror.get("server").asText().equals(server)) {
+            if (mirror.get("server").asString().equals(server)) {
                 return mirror.get("inSync").asBoolean();
             }
         }

@@ -3,7 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotName;
@@ -154,7 +154,7 @@ class AgeIT {
                                 "--role=volumes",
                                 "--prefix=v")
                         .get("secret")
-                        .asText();
+                        .asString();
         ApiClient api = ApiClient.of("http://" + cluster.api(), token);
         ClusterAccess access = ClusterAccess.over(cluster.metadata(), Optional::empty);
         ClusterId id = access.clusterId();
@@ -236,12 +236,12 @@ class AgeIT {
     private static void backUp(ApiClient api, String volume) {
         String start =
                 "POST /v1/backup-stores/main/volumes/" + volume + "/backups {'snapshot':'s'}";
-        String poll = "GET /v1/jobs/" + api.send(start).expect(202).get("id").asText();
+        String poll = "GET /v1/jobs/" + api.send(start).expect(202).get("id").asString();
         Await.until(
                 "the API has backed up " + volume,
                 LIMIT,
                 () -> api.send(poll).expect(200),
-                job -> job.get("state").asText().equals("succeeded"));
+                job -> job.get("state").asString().equals("succeeded"));
     }
 
     private void backUpBySchedule(String volume) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Labels;
@@ -79,7 +79,7 @@ class ApiIT {
     private static String token(String options) {
         return CLUSTER.ashlarJson(("-o json token create " + options).split(" "))
                 .get("secret")
-                .asText();
+                .asString();
     }
 
     @Test
@@ -257,7 +257,7 @@ class ApiIT {
     private static boolean isFinal(ApiClient.Reply reply) {
         return reply.status() != 503
                 && !(reply.status() == 409
-                        && reply.json().path("code").asText().equals("UNPLACEABLE"));
+                        && reply.json().path("code").asString().equals("UNPLACEABLE"));
     }
 
     /** Checks that the instance exports exactly the metrics that its page lists. */

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
@@ -171,7 +171,7 @@ class BackupIT {
         fails("volume 'db' is unchanged", "restore", "db", "--overwrite");
         io("db", "read -P 9 0 1M", "read -P 1 1M 7M");
         Files.move(away, pack);
-        String before = backup("restore", "db", "--overwrite").get("before").asText();
+        String before = backup("restore", "db", "--overwrite").get("before").asString();
         io("db", "read -P 1 0 8M");
         cluster.ashlar("snapshot", "clone", before, "old");
         io("old", "read -P 9 0 1M");

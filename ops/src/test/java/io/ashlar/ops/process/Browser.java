@@ -1,10 +1,10 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -50,7 +50,6 @@ final class Browser implements AutoCloseable {
             """;
 
     private static final Pattern PORT = Pattern.compile("started successfully on port (\\d+)");
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final Program driver;
@@ -84,7 +83,7 @@ final class Browser implements AutoCloseable {
                                                         Map.of("deviceMetrics", screen)),
                                                 "goog:loggingPrefs",
                                                 Map.of("browser", "ALL")))));
-        this.session = sessions + "/" + made.get("sessionId").asText();
+        this.session = sessions + "/" + made.get("sessionId").asString();
     }
 
     /** Starts a browser. If Chromium is missing, skips the test, or fails it in CI. */
@@ -102,11 +101,11 @@ final class Browser implements AutoCloseable {
                                     .timeout(LIMIT)
                                     .POST(
                                             HttpRequest.BodyPublishers.ofString(
-                                                    JSON.writeValueAsString(command)))
+                                                    Json.MAPPER.writeValueAsString(command)))
                                     .build(),
                             HttpResponse.BodyHandlers.ofString());
             assertEquals(200, answer.statusCode(), answer::body);
-            return JSON.readTree(answer.body()).get("value");
+            return Json.MAPPER.readTree(answer.body()).get("value");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -127,7 +126,7 @@ final class Browser implements AutoCloseable {
 
     /** Returns the visible text of the first element that matches a CSS selector. */
     String text(String selector) {
-        return value("document.querySelector('" + selector + "').innerText").asText();
+        return value("document.querySelector('" + selector + "').innerText").asString();
     }
 
     /**
@@ -185,7 +184,7 @@ final class Browser implements AutoCloseable {
                         value(
                                         "[document.querySelector('%s')].find(e => !e?.closest('[hidden]'))?.innerText ?? ''"
                                                 .formatted(selector))
-                                .asText(),
+                                .asString(),
                 text -> text.contains(wanted));
     }
 
@@ -237,7 +236,7 @@ final class Browser implements AutoCloseable {
                           .filter(({ impact }) => ['serious', 'critical'].includes(impact))
                           .map(({ id, nodes }) => `${id}: ${nodes[0].html}`).join())
                         """)
-                .asText();
+                .asString();
     }
 
     /** Types on the keyboard. Special keys use WebDriver's code points. */
@@ -262,7 +261,7 @@ final class Browser implements AutoCloseable {
     List<String> complaints() {
         List<String> complaints = new ArrayList<>();
         for (JsonNode entry : send(session + "/se/log", Map.of("type", "browser"))) {
-            complaints.add(entry.get("message").asText());
+            complaints.add(entry.get("message").asString());
         }
         return complaints;
     }
@@ -277,7 +276,8 @@ final class Browser implements AutoCloseable {
             Files.createDirectories(file.getParent());
             Files.write(
                     file,
-                    Base64.getDecoder().decode(JSON.readTree(answer.body()).get("value").asText()));
+                    Base64.getDecoder()
+                            .decode(Json.MAPPER.readTree(answer.body()).get("value").asString()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

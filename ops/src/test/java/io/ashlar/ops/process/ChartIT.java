@@ -1,12 +1,13 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.SealingKey;
 import io.ashlar.ops.cli.OptionsPage;
@@ -78,7 +79,7 @@ class ChartIT {
     static List<JsonNode> parse(String yaml) {
         LoaderOptions strict = new LoaderOptions();
         strict.setAllowDuplicateKeys(false);
-        ObjectMapper mapper = new ObjectMapper();
+        ObjectMapper mapper = Json.MAPPER;
         Iterable<Object> documents = new Yaml(new SafeConstructor(strict)).loadAll(yaml);
         return StreamSupport.stream(documents.spliterator(), false)
                 .<JsonNode>map(mapper::valueToTree)
@@ -91,15 +92,15 @@ class ChartIT {
 
     static JsonNode find(List<JsonNode> objects, String kind, String name) {
         return objects.stream()
-                .filter(object -> object.path("kind").asText().equals(kind))
-                .filter(object -> object.at("/metadata/name").asText().equals(name))
+                .filter(object -> object.path("kind").asString().equals(kind))
+                .filter(object -> object.at("/metadata/name").asString().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no " + kind + " " + name));
     }
 
     private static Set<String> kinds(List<JsonNode> objects) {
         return objects.stream()
-                .map(object -> object.path("kind").asText())
+                .map(object -> object.path("kind").asString())
                 .collect(Collectors.toSet());
     }
 
@@ -143,8 +144,8 @@ class ChartIT {
     @Test
     void theChartAndTheImageHaveTheProjectsVersion() throws IOException {
         JsonNode chart = parse(Files.readString(CHART.resolve("Chart.yaml"))).getFirst();
-        String version = chart.get("appVersion").asText();
-        assertEquals(version, chart.get("version").asText());
+        String version = chart.get("appVersion").asString();
+        assertEquals(version, chart.get("version").asString());
         assertTrue(
                 Files.readString(Path.of("pom.xml"))
                         .contains("<version>" + version + "</version>\n  </parent>"),
@@ -183,7 +184,7 @@ class ChartIT {
         List<JsonNode> objects = render(ALL_FEATURES, ALL_APIS);
         JsonNode files = find(objects, "ConfigMap", "ashlar-server").get("data");
         Path options = scratch.resolve("pod.conf");
-        Files.writeString(options, files.get("ashlar-server-2.conf").asText());
+        Files.writeString(options, files.get("ashlar-server-2.conf").asString());
         assertEquals(
                 List.of(
                         "name = second",
@@ -199,11 +200,11 @@ class ChartIT {
                                     container
                                             .get("command")
                                             .valueStream()
-                                            .dropWhile(word -> !word.asText().equals("ashlar"))
+                                            .dropWhile(word -> !word.asString().equals("ashlar"))
                                             .skip(1),
                                     container.get("args").valueStream())
                             .map(word ->
-                                    word.asText()
+                                    word.asString()
                                             .replace("/etc/ashlar/servers", scratch.toString())
                                             .replace("$(POD_NAME)", "pod")
                                             .replace("$(POD_IP)", "127.0.0.1"))
@@ -248,11 +249,11 @@ class ChartIT {
         JsonNode container = pod.at("/spec/containers/0");
         assertEquals(pod.at("/metadata/labels/app"), service.at("/selector/app"));
         assertEquals(container.at("/ports/0/name"), service.at("/ports/0/targetPort"));
-        assertEquals("web", pod.at("/spec/volumes/0/secret/secretName").asText());
-        assertEquals("520Mi", container.at("/resources/limits/memory").asText());
+        assertEquals("web", pod.at("/spec/volumes/0/secret/secretName").asString());
+        assertEquals("520Mi", container.at("/resources/limits/memory").asString());
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-            assertEquals("/healthz", container.at("/" + probe + "/httpGet/path").asText());
-            assertEquals("HTTPS", container.at("/" + probe + "/httpGet/scheme").asText());
+            assertEquals("/healthz", container.at("/" + probe + "/httpGet/path").asString());
+            assertEquals("HTTPS", container.at("/" + probe + "/httpGet/scheme").asString());
         }
     }
 
@@ -273,12 +274,12 @@ class ChartIT {
             assertFalse(backupMounts(runner).isEmpty());
             assertEquals(backupMounts(runner), backupMounts(controller));
             for (JsonNode container : List.of(runner, controller)) {
-                assertEquals("s3", container.at("/envFrom/1/secretRef/name").asText());
+                assertEquals("s3", container.at("/envFrom/1/secretRef/name").asString());
             }
             assertTrue(controller.at("/envFrom/1/secretRef/optional").asBoolean());
             assertEquals(
                     "metrics",
-                    find(objects, "Service", "ashlar-runner").at("/spec/ports/0/name").asText());
+                    find(objects, "Service", "ashlar-runner").at("/spec/ports/0/name").asString());
             assertTrue(
                     find(objects, "ServiceMonitor", "ashlar").toString().contains("ashlar-runner"));
         }
@@ -290,7 +291,7 @@ class ChartIT {
         return container
                 .get("volumeMounts")
                 .valueStream()
-                .filter(mount -> mount.get("name").asText().startsWith("backup-"))
+                .filter(mount -> mount.get("name").asString().startsWith("backup-"))
                 .toList();
     }
 
@@ -319,7 +320,7 @@ class ChartIT {
         for (JsonNode each : List.of(node, server)) {
             assertEquals(
                     List.of("cert.pem", "key.pem", "ca.pem", "sealing.key"),
-                    each.findValue("projected").findValuesAsText("path"));
+                    each.findValue("projected").findValuesAsString("path"));
         }
     }
 
@@ -361,13 +362,13 @@ class ChartIT {
         for (JsonNode pod : pods(objects)) {
             JsonNode sources = pod.findValue("projected").get("sources");
             assertEquals(
-                    Set.of("ashlar-credentials"), Set.copyOf(sources.findValuesAsText("name")));
+                    Set.of("ashlar-credentials"), Set.copyOf(sources.findValuesAsString("name")));
             for (JsonNode item : sources.findParents("key")) {
                 Files.write(
-                        scratch.resolve(item.get("path").asText()),
-                        secret.get("data").get(item.get("key").asText()).binaryValue());
+                        scratch.resolve(item.get("path").asString()),
+                        secret.get("data").get(item.get("key").asString()).binaryValue());
                 Files.setPosixFilePermissions(
-                        scratch.resolve(item.get("path").asText()),
+                        scratch.resolve(item.get("path").asString()),
                         PosixFilePermissions.fromString("rw-------"));
             }
         }
@@ -419,7 +420,7 @@ class ChartIT {
     @Test
     void largeNumbersKeepTheirDigits() {
         JsonNode storageClass = find(render(ALL_FEATURES, ALL_APIS), "StorageClass", "ashlar");
-        assertEquals("1000000", storageClass.at("/parameters/iops").textValue());
+        assertEquals("1000000", storageClass.at("/parameters/iops").stringValue());
     }
 
     @Test
@@ -428,7 +429,7 @@ class ChartIT {
         JsonNode snapshotter =
                 find(render(DRIVER, ALL_APIS), "Deployment", "ashlar-controller")
                         .at("/spec/template/spec/containers/4");
-        assertEquals("snapshotter", snapshotter.get("name").asText());
+        assertEquals("snapshotter", snapshotter.get("name").asString());
         assertTrue(words(snapshotter.get("args")).contains(gate), snapshotter::toString);
 
         String apis =
@@ -438,7 +439,7 @@ class ChartIT {
     }
 
     private static List<String> words(JsonNode array) {
-        return array.valueStream().map(JsonNode::asText).toList();
+        return array.valueStream().map(JsonNode::asString).toList();
     }
 
     @Test
@@ -446,12 +447,12 @@ class ChartIT {
         List<JsonNode> objects =
                 render(ALL_FEATURES, ALL_APIS, "--set=server.nodes[1]=c,server.nodes[3]=b");
         for (var file : find(objects, "ConfigMap", "ashlar-zones").get("data").properties()) {
-            Files.writeString(scratch.resolve(file.getKey()), file.getValue().asText());
+            Files.writeString(scratch.resolve(file.getKey()), file.getValue().asString());
         }
         JsonNode driver =
                 find(objects, "DaemonSet", "ashlar-node").at("/spec/template/spec/containers/0");
         String script =
-                driver.at("/command/2").asText().replace("/etc/ashlar/zones", scratch.toString());
+                driver.at("/command/2").asString().replace("/etc/ashlar/zones", scratch.toString());
         Map.of("a.example", "csi --zone=a.example\n", "b", "csi --zone=rack-2\n", "d", "csi\n")
                 .forEach((node, started) ->
                         assertEquals(
@@ -485,7 +486,7 @@ class ChartIT {
     /** Describes how many of which pods each disruption budget allows to be evicted. */
     private static List<String> budgets(List<JsonNode> objects) {
         return objects.stream()
-                .filter(object -> object.path("kind").asText().equals("PodDisruptionBudget"))
+                .filter(object -> object.path("kind").asString().equals("PodDisruptionBudget"))
                 .map(object -> budget(object.get("spec")))
                 .sorted()
                 .toList();
@@ -496,7 +497,7 @@ class ChartIT {
         return pods.isEmpty()
                 ? spec.get("maxUnavailable")
                         + " of all "
-                        + spec.at("/selector/matchLabels/app").asText()
+                        + spec.at("/selector/matchLabels/app").asString()
                 : (pods.size() - spec.get("minAvailable").asInt()) + " of " + pods;
     }
 
@@ -508,7 +509,8 @@ class ChartIT {
                     List<JsonNode> objects = render(CLUSTER, "--set=" + value);
                     for (String name : List.of("ashlar-metadata", "ashlar-server")) {
                         JsonNode pod = find(objects, "StatefulSet", name).at("/spec/template/spec");
-                        assertEquals(type, pod.at("/securityContext/seLinuxOptions/type").asText());
+                        assertEquals(
+                                type, pod.at("/securityContext/seLinuxOptions/type").asString());
                     }
                 });
     }
@@ -528,12 +530,12 @@ class ChartIT {
                 find(objects, "ConfigMap", "ashlar-server").at("/data/ashlar-server-2.conf");
         Files.writeString(
                 scratch.resolve("pod.conf"),
-                options.asText().replace("/var/lib/ashlar", host.toString()));
+                options.asString().replace("/var/lib/ashlar", host.toString()));
         for (String name : List.of("ashlar-metadata", "ashlar-server")) {
             String script =
                     find(objects, "StatefulSet", name)
                             .at("/spec/template/spec/initContainers/0/command/2")
-                            .asText()
+                            .asString()
                             .replace("/var/lib/ashlar", host.toString())
                             .replace("/etc/ashlar/servers", scratch.toString());
             Program.run(LIMIT, "env", "POD_NAME=pod", "sh", "-ec", script);
@@ -678,7 +680,7 @@ class ChartIT {
                         .getFirst()
                         .at("/spec/parameters");
         String key = "replication.storage.openshift.io/replication-secret-";
-        String name = parameters.path(key + "name").asText();
+        String name = parameters.path(key + "name").asString();
 
         List<JsonNode> objects = render(ALL_FEATURES, ALL_APIS, "--namespace=ashlar");
 

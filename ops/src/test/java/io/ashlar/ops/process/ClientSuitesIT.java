@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.attach.BulkClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,7 +74,7 @@ class ClientSuitesIT {
             assertEquals(96L << 20, info.get("export-size").asLong());
             assertTrue(info.get("can_multi_conn").asBoolean());
             String description = "Ashlar volume " + cluster.volume("nbd-tools").id() + " of 96MiB";
-            assertEquals(description, info.get("description").asText());
+            assertEquals(description, info.get("description").asString());
         }
         assertTrue(run("nbdinfo", "--map", elsewhere).contains("data"));
         String script = "h.pwrite(b'x' * 777, 12345, nbd.CMD_FLAG_FUA); h.flush()";

@@ -84,8 +84,8 @@ class ConsoleActionsIT {
             cluster.killPeers();
             browser.awaitText("#stale", "shows old data");
             String filter = "getComputedStyle(document.querySelector('%s')).filter";
-            assertEquals("grayscale(1)", browser.value(filter.formatted("#below")).asText());
-            assertEquals("none", browser.value(filter.formatted("main")).asText());
+            assertEquals("grayscale(1)", browser.value(filter.formatted("#below")).asString());
+            assertEquals("none", browser.value(filter.formatted("main")).asString());
         }
     }
 
@@ -311,7 +311,7 @@ class ConsoleActionsIT {
                 Duration.ofMinutes(1),
                 () ->
                         browser.value("document.querySelector('dialog[open]')?.innerText ?? ''")
-                                .asText(),
+                                .asString(),
                 String::isEmpty);
     }
 }

@@ -112,8 +112,9 @@ class ConsoleIT {
             browser.awaitText("h1#title", "Volumes");
             browser.click("//a[.='ledger']");
             browser.awaitText("main", "a=" + markup);
-            assertEquals(page + "#volume/ledger", browser.value("location.href").asText());
-            assertEquals("", browser.value("Object.keys(localStorage) + document.cookie").asText());
+            assertEquals(page + "#volume/ledger", browser.value("location.href").asString());
+            assertEquals(
+                    "", browser.value("Object.keys(localStorage) + document.cookie").asString());
             browser.value("document.querySelector('#sign-out').click()");
             awaitSignedOut(browser);
 
@@ -126,7 +127,7 @@ class ConsoleIT {
             cluster.ashlar("token", "revoke", "page");
             browser.awaitText("#refusal", "revoked");
             awaitSignedOut(browser);
-            assertEquals(page, browser.value("location.href").asText());
+            assertEquals(page, browser.value("location.href").asString());
             assertEquals(
                     List.of(),
                     browser.complaints().stream()
@@ -144,7 +145,7 @@ class ConsoleIT {
     private static void awaitSignedOut(Browser browser) {
         browser.awaitText("#sign-in:not([hidden])", "Token");
         assertFalse(
-                browser.value("document.documentElement.outerHTML").asText().contains("ledger"));
+                browser.value("document.documentElement.outerHTML").asString().contains("ledger"));
         assertEquals(0, browser.value("sessionStorage.length").asInt());
     }
 
@@ -200,7 +201,7 @@ class ConsoleIT {
             }
             assertTrue(
                     browser.value("document.querySelector('#rates .line').getAttribute('d')")
-                            .asText()
+                            .asString()
                             .startsWith("M"));
             // A missing value and a pause both interrupt a line.
             assertEquals(
@@ -247,7 +248,7 @@ class ConsoleIT {
                                     { urgency: 'DEGRADED', what: 'web is degraded' }, { urgency: 'STOPPED', what: 'db is blocked' }] }] },
                                 })).then(({ urgency, title }) => `${urgency}: ${title}`)
                                 """)
-                        .asText());
+                        .asString());
     }
 
     private static void submit(Browser browser, String module, String action) {

@@ -224,7 +224,7 @@ enum CopyOperation {
             Path token =
                     Files.writeString(
                             replica.file("token"),
-                            LocalCluster.json(created).get("secret").asText());
+                            LocalCluster.json(created).get("secret").asString());
             site.run("replication create shop db --remote b --every 1h");
             replica.run(
                     "remote add a --url https://"

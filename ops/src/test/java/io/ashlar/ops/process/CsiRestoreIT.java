@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.model.VolumeRow;
@@ -136,7 +136,7 @@ class CsiRestoreIT {
     @Test
     void aClaimIsRestoredOnceItsRequestCanBeMet() throws IOException {
         JsonNode listed = backup("claims", "shop/db").at("/backups/0");
-        assertEquals("pvc-1", listed.get("volume").asText());
+        assertEquals("pvc-1", listed.get("volume").asString());
 
         assertRefused(
                 Status.OUT_OF_RANGE,
@@ -146,7 +146,7 @@ class CsiRestoreIT {
                 Status.NOT_FOUND,
                 "no backup of claim 'shop/other'",
                 claim("copy", "3", 64, Map.of(RESTORE, "other")));
-        String name = listed.get("name").asText();
+        String name = listed.get("name").asString();
         assertRefused(
                 Status.NOT_FOUND,
                 "its newest are " + name,

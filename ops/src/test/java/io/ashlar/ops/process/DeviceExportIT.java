@@ -3,7 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ class DeviceExportIT {
                 "env TMPDIR=%s bin/ashlar device export %s --volume files --to %s --no-wait -o json"
                         .formatted(scratch, device, copy);
         JsonNode started = LocalCluster.json(Program.run(LIMIT, line.split(" ")));
-        Path code = Path.of(started.get("directory").asText(), "exit-code");
+        Path code = Path.of(started.get("directory").asString(), "exit-code");
         Await.until("the export ends", LIMIT, () -> code, Files::exists);
         assertEquals("0\n", Files.readString(code));
         assertTrue(Files.readString(code.resolveSibling("output")).contains(copy.toString()));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.attach.BulkClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -83,7 +83,7 @@ class ExternalSourcesIT {
         return cluster.ashlarJson("source", "list", "-o", "json")
                 .get("sources")
                 .valueStream()
-                .filter(one -> one.get("volume").asText().equals(volume))
+                .filter(one -> one.get("volume").asString().equals(volume))
                 .findFirst()
                 .orElseThrow();
     }
@@ -137,7 +137,7 @@ class ExternalSourcesIT {
         cluster.ashlar("backup", "restore-all", "--instant");
         assertContent("db", model, END + 20 * MIB, SIZE);
         change("db", model);
-        assertEquals("copying", source("db").get("state").asText());
+        assertEquals("copying", source("db").get("state").asString());
         assertMentions("instant restore of backup db@", cluster.ashlar("volume", "list"));
         assertMentions("tier=gold", cluster.ashlar("volume", "show", "db"));
         assertMentions("still copying", cluster.ashlarFails("snapshot", "create", "db@early"));
@@ -196,7 +196,7 @@ class ExternalSourcesIT {
                     () ->
                             source("vm")
                                     .path("failure")
-                                    .asText()
+                                    .asString()
                                     .contains("other content at offset 0"));
             assertMentions(
                     "volume 'vm' is unavailable",
@@ -228,7 +228,7 @@ class ExternalSourcesIT {
                     () ->
                             source("short")
                                     .path("failure")
-                                    .asText()
+                                    .asString()
                                     .contains("other content at offset 0"));
             cluster.ashlar("source", "abandon", "short", "--accept-zeros");
         }

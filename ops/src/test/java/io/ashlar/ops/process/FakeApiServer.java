@@ -1,9 +1,9 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -20,8 +20,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A read-only Kubernetes API server on loopback, for the chart's {@code lookup} calls. */
 final class FakeApiServer implements AutoCloseable {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private record Kind(String version, String name, boolean namespaced) {
 
@@ -112,10 +110,10 @@ final class FakeApiServer implements AutoCloseable {
         for (JsonNode object : ChartIT.parse(yaml)) {
             Kind kind =
                     KINDS.stream()
-                            .filter(known -> known.name().equals(object.path("kind").asText()))
+                            .filter(known -> known.name().equals(object.path("kind").asString()))
                             .findFirst()
                             .orElseThrow();
-            objects.put(kind.path() + "/" + object.at("/metadata/name").asText(), object);
+            objects.put(kind.path() + "/" + object.at("/metadata/name").asString(), object);
         }
     }
 
@@ -144,7 +142,7 @@ final class FakeApiServer implements AutoCloseable {
     private Object list(Kind kind) {
         List<JsonNode> items =
                 objects.values().stream()
-                        .filter(object -> object.path("kind").asText().equals(kind.name()))
+                        .filter(object -> object.path("kind").asString().equals(kind.name()))
                         .toList();
         return Map.of("apiVersion", kind.version(), "kind", kind.name() + "List", "items", items);
     }
@@ -160,7 +158,8 @@ final class FakeApiServer implements AutoCloseable {
             exchange.getResponseHeaders().add("Connection", "close");
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write(JSON.writeValueAsString(found.get()).getBytes(UTF_8));
+            exchange.getResponseBody()
+                    .write(Json.MAPPER.writeValueAsString(found.get()).getBytes(UTF_8));
         }
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,23 +69,24 @@ class FaultsIT {
             assertEquals(
                     SCENARIOS.stream().sorted().toList(),
                     results.stream()
-                            .map(result -> result.get("scenario").asText())
+                            .map(result -> result.get("scenario").asString())
                             .sorted()
                             .toList(),
                     printed);
             return results.stream()
                     .map(result ->
-                            dynamicTest(result.get("scenario").asText(), () -> check(result)));
+                            dynamicTest(result.get("scenario").asString(), () -> check(result)));
         }
     }
 
     private static void check(JsonNode result) {
         String said =
-                TestFiles.read(KEPT.resolve(result.get("scenario").asText()).resolve("report.txt"));
+                TestFiles.read(
+                        KEPT.resolve(result.get("scenario").asString()).resolve("report.txt"));
         System.out.println(said);
         assertEquals(0, result.get("failures").size(), said);
         assertTrue(result.get("mirrorsIdentical").asBoolean(), said);
         assertTrue(result.get("flushed").asInt() > 0, said);
-        assertTrue(Files.exists(Path.of(result.get("history").asText())), said);
+        assertTrue(Files.exists(Path.of(result.get("history").asString())), said);
     }
 }

@@ -182,7 +182,7 @@ final class InProcessSite implements AutoCloseable {
     void pullFrom(InProcessSite other) throws IOException {
         String created = other.run("token create other --role replication --remote other --json");
         Files.writeString(
-                directory.resolve("token"), LocalCluster.json(created).get("secret").asText());
+                directory.resolve("token"), LocalCluster.json(created).get("secret").asString());
         run("remote add other --mirrors 1 --token-file DIR/token --url " + other.api.url());
     }
 

@@ -1,8 +1,8 @@
 package io.ashlar.ops.process;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.ops.json.Json;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.TlsFiles;
@@ -90,7 +90,7 @@ final class LocalCluster implements AutoCloseable {
         this.directory = directory;
         this.layout = env(directory);
         this.secure = layout.has("tls");
-        Stream<String> peers = Stream.of(layout.get("metadata").asText().split(",", -1));
+        Stream<String> peers = Stream.of(layout.get("metadata").asString().split(",", -1));
         this.metadata =
                 new RaftMetadataClient(
                         peers.map(HostPort::parse).toList(),
@@ -307,13 +307,13 @@ final class LocalCluster implements AutoCloseable {
 
     /** Sends SIGHUP to each process, and waits until it has logged {@code answer}. */
     void hangUp(String answer) {
-        env().get("pids").fieldNames().forEachRemaining(process -> hangUp(process, answer));
+        env().get("pids").propertyNames().forEach(process -> hangUp(process, answer));
     }
 
     /** Sends SIGHUP to one process, and waits until it has logged {@code answer} once more. */
     void hangUp(String process, String answer) {
         int before = count(answer, log(process));
-        Program.run(COMMAND_LIMIT, "kill", "-HUP", env().get("pids").get(process).asText());
+        Program.run(COMMAND_LIMIT, "kill", "-HUP", env().get("pids").get(process).asString());
         Await.until(
                 process + " has read its files again",
                 COMMAND_LIMIT,
@@ -333,7 +333,7 @@ final class LocalCluster implements AutoCloseable {
     /** Returns all metadata peers in the format of {@code --peers}. */
     String peers() {
         List<String> peers = new ArrayList<>();
-        for (String address : layout.get("metadata").asText().split(",", -1)) {
+        for (String address : layout.get("metadata").asString().split(",", -1)) {
             peers.add("metadata-%d@%s".formatted(peers.size() + 1, address));
         }
         return String.join(",", peers);
@@ -359,22 +359,22 @@ final class LocalCluster implements AutoCloseable {
 
     static JsonNode json(String text) {
         try {
-            return new ObjectMapper().readTree(text);
-        } catch (JsonProcessingException e) {
+            return Json.MAPPER.readTree(text);
+        } catch (JacksonException e) {
             throw new IllegalStateException("no JSON: " + text, e);
         }
     }
 
     /** Returns the NBD URI of a volume at a server, as libnbd and {@link Clients} take it. */
     String uri(String server, String volume) {
-        return layout.get("nbd").get(server).asText()
+        return layout.get("nbd").get(server).asString()
                 + "/"
                 + volume
                 + (secure ? Clients.CERTIFICATES + hostDirectory() : "");
     }
 
     Path device(String server) {
-        return Path.of(layout.get("devices").get(server).get(0).asText());
+        return Path.of(layout.get("devices").get(server).get(0).asString());
     }
 
     /** Returns the whole log of a process. */
@@ -453,7 +453,8 @@ final class LocalCluster implements AutoCloseable {
 
     /** Returns the words of a command after the options that connect it to this cluster. */
     List<String> arguments(String... words) {
-        List<String> all = new ArrayList<>(List.of("--metadata", layout.get("metadata").asText()));
+        List<String> all =
+                new ArrayList<>(List.of("--metadata", layout.get("metadata").asString()));
         if (secure) {
             all.add("--tls=" + memberDirectory());
         }
@@ -537,13 +538,13 @@ final class LocalCluster implements AutoCloseable {
 
     /** Returns a server's NBD address. */
     HostPort nbd(String server) {
-        URI uri = URI.create(layout.get("nbd").get(server).asText());
+        URI uri = URI.create(layout.get("nbd").get(server).asString());
         return new HostPort(uri.getHost(), uri.getPort());
     }
 
     /** Returns a server's NVMe address. The cluster must have been started with {@code --nvme}. */
     HostPort nvme(String server) {
-        return HostPort.parse(layout.get("nvme").get(server).asText());
+        return HostPort.parse(layout.get("nvme").get(server).asString());
     }
 
     /** Attaches a client to a volume or snapshot through one server, without failover. */

@@ -47,7 +47,7 @@ class LocaleIT {
                             "env",
                             "ASHLAR_JAVA_OPTS=" + options,
                             "bin/ashlar",
-                            "--metadata=" + cluster.env().get("metadata").asText(),
+                            "--metadata=" + cluster.env().get("metadata").asString(),
                             "volume",
                             "import",
                             volume,

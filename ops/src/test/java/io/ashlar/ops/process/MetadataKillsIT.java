@@ -2,7 +2,7 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.VolumeId;
 import java.time.Duration;
 import java.util.ArrayList;

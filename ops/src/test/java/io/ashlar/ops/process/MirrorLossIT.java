@@ -2,7 +2,7 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.report.VolumeReport;
 import java.nio.file.Path;
 import java.time.Duration;

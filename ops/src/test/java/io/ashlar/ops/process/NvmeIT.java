@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
@@ -97,7 +97,7 @@ class NvmeIT {
     void discoveredPathsAllShowTheSameData() {
         cluster.createVolume("same", "4MiB");
         JsonNode published = publish("same", "--host", nqn("same"));
-        String subsystem = published.get("subsystem").asText();
+        String subsystem = published.get("subsystem").asString();
         try (Initiator plain = new Initiator(options("same"));
                 Initiator checking = new Initiator(options("same").withDigests())) {
             Set<DiscoveryEntry> expected =
@@ -114,7 +114,7 @@ class NvmeIT {
             assertEquals(paths.size(), paths.stream().map(Controller::id).distinct().count());
             byte[] model = new byte[4 * MIB];
             for (Controller path : paths) {
-                assertEquals(published.get("uuid").asText(), path.namespace().uuid().toString());
+                assertEquals(published.get("uuid").asString(), path.namespace().uuid().toString());
                 assertEquals(model.length, path.namespace().bytes());
                 changeWithEveryCommand(path, model);
                 paths.forEach(reader -> assertArrayEquals(model, readAll(reader)));
@@ -154,9 +154,10 @@ class NvmeIT {
                         cluster.ashlarJson("-o", "json", "volume", "show", "paths")
                                 .at("/hostPaths/0"),
                 host ->
-                        host.get("state").asText().equals(state)
+                        host.get("state").asString().equals(state)
                                 && Collections.frequency(
-                                                host.get("paths").findValuesAsText("state"), "live")
+                                                host.get("paths").findValuesAsString("state"),
+                                                "live")
                                         == live);
     }
 
@@ -294,7 +295,7 @@ class NvmeIT {
     @Test
     void nbdAndNvmeClientsShareALinearizableVolume(@TempDir Path scratch) throws IOException {
         String subsystem = create("both");
-        String export = publish("both", "--node", "node-1", "--shared").get("export").asText();
+        String export = publish("both", "--node", "node-1", "--shared").get("export").asString();
         BlockHistory history = new BlockHistory();
         AtomicBoolean stop = new AtomicBoolean();
         long handoverBegan;
@@ -387,7 +388,7 @@ class NvmeIT {
             cluster.ashlar("snapshot", "create", "origin@before");
             live.write(0, block(2));
             String subsystem =
-                    publish("origin@before", "--host", nqn("origin")).get("subsystem").asText();
+                    publish("origin@before", "--host", nqn("origin")).get("subsystem").asString();
 
             try (MultipathHost host = connectAll("origin", subsystem)) {
                 awaitStates(host, OPTIMIZED, OPTIMIZED, OPTIMIZED);
@@ -430,7 +431,7 @@ class NvmeIT {
         String old = create("again");
         submit(new Command.UnpublishVolume("again", "", 0));
         JsonNode published = publish("again", "--host", nqn("again"));
-        String subsystem = published.get("subsystem").asText();
+        String subsystem = published.get("subsystem").asString();
         HostPort address = cluster.nvme("server-1");
 
         try (Initiator initiator = new Initiator(options("again"))) {
@@ -444,7 +445,7 @@ class NvmeIT {
             assertEquals(SUCCESS, path.write(0, block(1), false).join());
             assertEquals(
                     SubsystemNqn.parse(old).orElseThrow().namespaceUuid(), path.namespace().uuid());
-            assertEquals(published.get("uuid").asText(), path.namespace().uuid().toString());
+            assertEquals(published.get("uuid").asString(), path.namespace().uuid().toString());
         }
     }
 
@@ -467,7 +468,7 @@ class NvmeIT {
     void topShowsTheWritesOfAHost() {
         try (MultipathHost host = connectAll("busy", create("busy"));
                 MetadataClient metadata =
-                        RaftMetadataClient.connect(cluster.env().get("metadata").asText())) {
+                        RaftMetadataClient.connect(cluster.env().get("metadata").asString())) {
             Await.until(
                     "the volume's write rate",
                     LIMIT,

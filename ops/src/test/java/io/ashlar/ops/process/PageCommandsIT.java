@@ -85,7 +85,7 @@ class PageCommandsIT {
     @ExtendWith(OnSharedCluster.Plain.class)
     void snapshotsAndBackups(LocalCluster cluster) throws IOException {
         Program.require("qemu-img", "qemu-utils");
-        String metadata = cluster.env().get("metadata").asText();
+        String metadata = cluster.env().get("metadata").asString();
         for (String volume : List.of("data", "log")) {
             cluster.createVolume(volume, "16MiB");
         }
@@ -100,7 +100,7 @@ class PageCommandsIT {
     @Test
     @ExtendWith(OnSharedCluster.Plain.class)
     void lostServersAndDevicesAreRemoved(LocalCluster cluster) throws IOException {
-        String metadata = cluster.env().get("metadata").asText();
+        String metadata = cluster.env().get("metadata").asString();
         try (MetadataClient group = RaftMetadataClient.connect(metadata)) {
             register(group, 1, "/disk-1");
             register(group, 1, "/disk-2"); // the first one was replaced

@@ -2,7 +2,7 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -95,7 +95,7 @@ final class Prometheus implements AutoCloseable {
         List<String> targets = new ArrayList<>();
         daemons.properties().stream()
                 .filter(daemon -> daemon.getKey().startsWith(role))
-                .forEach(daemon -> targets.add('"' + daemon.getValue().asText() + '"'));
+                .forEach(daemon -> targets.add('"' + daemon.getValue().asString() + '"'));
         return targets;
     }
 
@@ -136,8 +136,8 @@ final class Prometheus implements AutoCloseable {
     Set<String> names() {
         Set<String> names = new TreeSet<>();
         for (JsonNode name : data("/api/v1/label/__name__/values")) {
-            if (name.asText().startsWith("ashlar_")) {
-                names.add(name.asText());
+            if (name.asString().startsWith("ashlar_")) {
+                names.add(name.asString());
             }
         }
         return names;
@@ -147,8 +147,8 @@ final class Prometheus implements AutoCloseable {
     private Set<String> firing() {
         Set<String> names = new TreeSet<>();
         for (JsonNode alert : data("/api/v1/alerts").get("alerts")) {
-            if (alert.get("state").asText().equals("firing")) {
-                names.add(alert.get("labels").get("alertname").asText());
+            if (alert.get("state").asString().equals("firing")) {
+                names.add(alert.get("labels").get("alertname").asString());
             }
         }
         return names;
@@ -183,8 +183,8 @@ final class Prometheus implements AutoCloseable {
         List<String> health = new ArrayList<>();
         for (JsonNode group : data("/api/v1/rules").get("groups")) {
             for (JsonNode rule : group.get("rules")) {
-                String error = rule.path("lastError").asText();
-                health.add(rule.get("health").asText() + error);
+                String error = rule.path("lastError").asString();
+                health.add(rule.get("health").asString() + error);
             }
         }
         return health;

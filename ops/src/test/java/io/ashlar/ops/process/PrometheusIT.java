@@ -3,7 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,7 +210,7 @@ class PrometheusIT {
             for (JsonNode target : panel.path("targets")) {
                 expressions.add(
                         target.get("expr")
-                                .asText()
+                                .asString()
                                 .replace("$volume", ".*")
                                 .replace("$__rate_interval", "10s"));
             }

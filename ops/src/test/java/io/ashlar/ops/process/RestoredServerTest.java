@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.file.FileTree;
@@ -152,12 +152,12 @@ final class RestoredServerTest {
 
     /** Returns the directory of the device that has a volume's first mirror. */
     private String deviceOf(String volume) {
-        String id = mirrors(volume).get(0).get("device").asText();
+        String id = mirrors(volume).get(0).get("device").asString();
         JsonNode devices = LocalCluster.json(ashlar("server list -o json")).findValue("devices");
         assertEquals(2, devices.size());
-        return devices.get(devices.get(0).get("id").asText().equals(id) ? 0 : 1)
+        return devices.get(devices.get(0).get("id").asString().equals(id) ? 0 : 1)
                 .get("path")
-                .asText();
+                .asString();
     }
 
     private String otherThan(String device) {

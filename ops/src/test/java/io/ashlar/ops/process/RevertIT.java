@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.report.VolumeReport;
@@ -55,7 +55,7 @@ class RevertIT {
         assertArrayEquals(monday, content(cluster, "data"));
 
         cluster.ashlar("volume", "grow", "data", "--size", "12MiB");
-        cluster.ashlar("snapshot", "revert", reverted.get("before").asText(), "--yes", "--force");
+        cluster.ashlar("snapshot", "revert", reverted.get("before").asString(), "--yes", "--force");
         assertArrayEquals(Arrays.copyOf(tuesday, 12 << 20), content(cluster, "data"));
     }
 

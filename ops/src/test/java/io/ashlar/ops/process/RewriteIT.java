@@ -172,7 +172,7 @@ class RewriteIT {
     private static List<String> snapshots() {
         return LocalCluster.json(ashlar("snapshot list db -o json"))
                 .get("snapshots")
-                .findValuesAsText("name");
+                .findValuesAsString("name");
     }
 
     /** Writes to another volume until the device refuses. */
@@ -203,7 +203,7 @@ class RewriteIT {
         String old =
                 LocalCluster.json(ashlar("backup list db -o json --store", store))
                         .findValue("name")
-                        .asText();
+                        .asString();
         ashlar("snapshot create db@good");
         ashlar("backup create db@good --store", store);
         ashlar("snapshot delete db@good --yes");
@@ -223,7 +223,7 @@ class RewriteIT {
         assertTrue(ashlar("volume list").contains("rewriting"));
         assertEquals(
                 "restore of backup db@" + old,
-                LocalCluster.json(ashlar("volume list -o json")).findValue("rewrite").asText());
+                LocalCluster.json(ashlar("volume list -o json")).findValue("rewrite").asString());
         assertTrue(ashlar("hold list db").contains("db@until-restore-"));
         ashlar("backup prune db --keep 1 --store", store);
         assertTrue(ashlar("backup verify db@" + old + " --store", store).contains(old));
@@ -248,9 +248,9 @@ class RewriteIT {
                                 "the snapshot is taken",
                                 LIMIT,
                                 () -> LocalCluster.json(ashlar("snapshot list db -o json")),
-                                list -> list.findValuesAsText("state").contains("taken"))
+                                list -> list.findValuesAsString("state").contains("taken"))
                         .findValue("name")
-                        .asText();
+                        .asString();
         write("db", SIZE, 2);
 
         try (Program revert = halfway("snapshot revert db@" + source + " --yes")) {
@@ -306,7 +306,7 @@ class RewriteIT {
                 SnapshotMark.parse(
                                 LocalCluster.json(ashlar("snapshot mark db@after -o json"))
                                         .get("mark")
-                                        .asText())
+                                        .asString())
                         .orElseThrow()
                         .places();
         assertTrue(

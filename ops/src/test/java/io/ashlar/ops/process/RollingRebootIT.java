@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
@@ -109,7 +109,7 @@ class RollingRebootIT {
 
     /** Returns the bytes that the server's running process has copied to other mirrors. */
     private static long copiedBytes(LocalCluster cluster, String server) {
-        String address = cluster.env().get("metrics").get(server).asText();
+        String address = cluster.env().get("metrics").get(server).asString();
         try (InputStream page = URI.create("http://" + address + "/metrics").toURL().openStream()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

@@ -3,7 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +22,8 @@ class ScheduleIT {
         JsonNode all = cluster.ashlarJson("snapshot", "list", volume, "-o", "json");
         List<String> taken = new ArrayList<>();
         for (JsonNode snapshot : all.get("snapshots")) {
-            if (snapshot.get("state").asText().equals("taken")) {
-                taken.add(snapshot.get("name").asText());
+            if (snapshot.get("state").asString().equals("taken")) {
+                taken.add(snapshot.get("name").asString());
             }
         }
         return taken;

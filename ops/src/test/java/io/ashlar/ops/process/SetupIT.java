@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.ops.testing.ZipContent;
 import java.io.IOException;
@@ -245,7 +245,7 @@ class SetupIT {
     private void assertPeers(int machine, String... names) {
         JsonNode status = LocalCluster.json(on(machine, "-o json status"));
         List<String> peers = new ArrayList<>();
-        status.get("peers").forEach(peer -> peers.add(peer.asText().replaceFirst("@.*", "")));
+        status.get("peers").forEach(peer -> peers.add(peer.asString().replaceFirst("@.*", "")));
         assertEquals(List.of(names), peers.stream().sorted().toList());
         assertEquals(names.length, status.get("servers").asInt());
         assertFalse(status.toString().contains("not-redundant"), status::toString);

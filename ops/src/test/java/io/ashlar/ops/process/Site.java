@@ -37,7 +37,7 @@ final class Site implements AutoCloseable {
     /** Adds the remote, without trusting its certificate yet. */
     void pullFrom(Site other, Path token) throws IOException {
         String created = other.run("token create other --role replication --remote other --json");
-        Files.writeString(token, LocalCluster.json(created).get("secret").asText());
+        Files.writeString(token, LocalCluster.json(created).get("secret").asString());
         run(
                 "remote add other --keep 2 --url https://%s --token-file %s"
                         .formatted(other.cluster.api(), token));

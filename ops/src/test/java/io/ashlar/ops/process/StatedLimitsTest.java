@@ -133,7 +133,7 @@ class StatedLimitsTest {
     private static void checkApi(int maximum, int status, IntFunction<ApiClient.Reply> request) {
         ApiClient.Reply accepted = request.apply(maximum);
         assertEquals(2, accepted.status() / 100, accepted.text());
-        assertNames(maximum, request.apply(maximum + 1).expect(status).get("detail").asText());
+        assertNames(maximum, request.apply(maximum + 1).expect(status).get("detail").asString());
     }
 
     private static void assertNames(int maximum, String refusal) {

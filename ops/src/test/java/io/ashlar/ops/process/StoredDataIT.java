@@ -129,7 +129,7 @@ class StoredDataIT {
 
     /** Restarts the cluster on the unpacked data, and reads and writes its volumes. */
     private void assertServes(ReleasedBuild release) throws IOException {
-        cluster.env().get("pids").fieldNames().forEachRemaining(cluster::kill);
+        cluster.env().get("pids").propertyNames().forEach(cluster::kill);
         replace(cluster.data(PEER), PEER + "/data");
         for (String server : SERVERS) {
             replace(cluster.data(server), server + "/data");

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +40,8 @@ class TlsIT {
                         "--server-option=" + rules)) {
             cluster.env()
                     .get("pids")
-                    .fieldNames()
-                    .forEachRemaining(process -> assertQuiet(cluster.log(process)));
+                    .propertyNames()
+                    .forEach(process -> assertQuiet(cluster.log(process)));
             String tls = certificates.daemons().toString();
             cluster.ashlar("--tls", tls, "volume", "create", "own-1", "--size", "8MiB");
             cluster.ashlar("--tls", tls, "volume", "create", "other", "--size", "8MiB");
@@ -99,7 +99,7 @@ class TlsIT {
                 () ->
                         cluster.ashlarJson("--tls", tls, "server", "list", "-o", "json")
                                 .get("problems")
-                                .findValuesAsText("kind"),
+                                .findValuesAsString("kind"),
                 kinds -> Collections.frequency(kinds, "certificate-expiring") == daemons);
     }
 
@@ -132,7 +132,7 @@ class TlsIT {
                                 seen ->
                                         seen.findValues("unreached").stream()
                                                         .filter(of ->
-                                                                of.findValuesAsText("server")
+                                                                of.findValuesAsString("server")
                                                                         .contains("odd"))
                                                         .count()
                                                 == 3);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -177,11 +177,11 @@ class UpgradeIT {
     private static Set<String> running(JsonNode status) {
         return status.get("versions")
                 .valueStream()
-                .filter(processes -> processes.get("version").asText().equals(Version.CURRENT))
+                .filter(processes -> processes.get("version").asString().equals(Version.CURRENT))
                 .flatMap(processes ->
                         Stream.of(processes.get("metadataPeers"), processes.get("servers")))
                 .flatMap(JsonNode::valueStream)
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .collect(Collectors.toSet());
     }
 
@@ -197,7 +197,7 @@ class UpgradeIT {
 
     /** Returns a process's command line, whose class path identifies its build. */
     private static String commandLine(LocalCluster cluster, String process) {
-        String pid = cluster.env().get("pids").get(process).asText();
+        String pid = cluster.env().get("pids").get(process).asString();
         return TestFiles.read(Path.of("/proc", pid, "cmdline"));
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;

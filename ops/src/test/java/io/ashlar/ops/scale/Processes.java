@@ -1,7 +1,7 @@
 package io.ashlar.ops.scale;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,22 +42,18 @@ record Processes(String script, Path directory) {
     }
 
     private JsonNode env() {
-        try {
-            return new ObjectMapper().readTree(control("env"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Json.MAPPER.readTree(control("env"));
     }
 
     String group() {
-        return env().get("metadata").asText();
+        return env().get("metadata").asString();
     }
 
     /** Returns the NBD addresses, in server order. */
     List<HostPort> nbd() {
         List<HostPort> all = new ArrayList<>();
         env().get("nbd")
-                .forEach(uri -> all.add(HostPort.parse(URI.create(uri.asText()).getAuthority())));
+                .forEach(uri -> all.add(HostPort.parse(URI.create(uri.asString()).getAuthority())));
         return all;
     }
 
@@ -65,7 +61,7 @@ record Processes(String script, Path directory) {
     List<String> serverMetrics() {
         return env().get("metrics").properties().stream()
                 .filter(process -> process.getKey().startsWith("server"))
-                .map(process -> process.getValue().asText())
+                .map(process -> process.getValue().asString())
                 .toList();
     }
 

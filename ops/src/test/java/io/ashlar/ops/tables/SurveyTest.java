@@ -1,11 +1,12 @@
 package io.ashlar.ops.tables;
 
+import io.ashlar.ops.json.Json;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.json.JsonMapper;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.Position;
@@ -52,7 +53,7 @@ class SurveyTest {
         Path file = directory.resolve("a.json");
         Survey.write(file, WORDS);
         assertEquals(WORDS, Survey.read(file));
-        JsonMapper json = new JsonMapper();
+        JsonMapper json = Json.MAPPER;
         json.writerWithDefaultPrettyPrinter()
                 .writeValue(file.toFile(), json.readTree(file.toFile()));
         assertEquals(WORDS, Survey.read(file));
@@ -85,13 +86,13 @@ class SurveyTest {
 
     @Test
     void versionsThatIgnoreLineagesAndThisOneReadEachOthersFiles() throws IOException {
-        JsonMapper json = new JsonMapper();
+        JsonMapper json = Json.MAPPER;
         ServerWords earlier = withMirror(List.of());
         String checksum = Sha256.hex(json.writeValueAsBytes(earlier));
         Path file = directory.resolve("a.json");
 
         Survey.write(file, withMirror(List.of(Lineage.NONE)));
-        assertEquals(checksum, json.readTree(file.toFile()).get("sha256").asText());
+        assertEquals(checksum, json.readTree(file.toFile()).get("sha256").asString());
 
         json.writeValue(file.toFile(), Map.of("words", earlier, "sha256", checksum));
         assertEquals(earlier, Survey.read(file));

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.StoreRefusal;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 

@@ -1,25 +1,24 @@
 package io.ashlar.ops.api.route;
 
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.databind.ObjectWriter;
+import io.ashlar.ops.json.Json;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.util.ByteBufferBackedInputStream;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.api.http.HttpRefusal;
 import io.ashlar.ops.api.http.Request;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,51 +31,48 @@ public final class Bodies {
     private static final int MAX_DEPTH = 16;
     private static final int MAX_NUMBER_DIGITS = 64;
 
-    private static final ObjectMapper JSON =
-            JsonMapper.builder(
-                            JsonFactory.builder()
-                                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                                    .streamReadConstraints(
-                                            StreamReadConstraints.builder()
-                                                    .maxNestingDepth(MAX_DEPTH)
-                                                    .maxNumberLength(MAX_NUMBER_DIGITS)
-                                                    .build())
+    /** Parses the bodies of requests. */
+    private static final JsonFactory PARSERS =
+            JsonFactory.builder()
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder()
+                                    .maxNestingDepth(MAX_DEPTH)
+                                    .maxNumberLength(MAX_NUMBER_DIGITS)
                                     .build())
-                    .addModule(new Jdk8Module())
-                    .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-                    .defaultPropertyInclusion(
+                    .build();
+
+    private static final ObjectWriter WRITER =
+            Json.MAPPER
+                    .rebuild()
+                    .changeDefaultPropertyInclusion(_ ->
                             JsonInclude.Value.construct(
                                     JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
-                    .build();
+                    .build()
+                    .writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
 
     private Bodies() {}
 
     /** Serializes a value on one line. It omits empty optional fields, and sorts maps. */
     public static String write(Object value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize " + value.getClass(), e);
-        }
+        return WRITER.writeValueAsString(value);
     }
 
     /** Parses text that {@link #write} produced, in this or another version. */
     public static <T> T readStored(String text, Class<T> type) {
         try {
-            return JSON.readerFor(type)
-                    .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .readValue(text);
-        } catch (JsonProcessingException e) {
+            return Json.MAPPER.readValue(text, type);
+        } catch (JacksonException e) {
             throw new StorageException(ErrorCode.CORRUPT, "the stored result is not valid JSON", e);
         }
     }
 
     /** Parses and checks a request's body. No body means the same as an empty object. */
     static <T> T read(Request request, Shape shape, Class<T> type) {
-        JsonNode tree = request.body().hasRemaining() ? parse(request) : JSON.createObjectNode();
+        JsonNode tree =
+                request.body().hasRemaining() ? parse(request) : Json.MAPPER.createObjectNode();
         check(tree, shape, "");
-        return JSON.convertValue(tree, type);
+        return Json.MAPPER.convertValue(tree, type);
     }
 
     private static JsonNode parse(Request request) {
@@ -85,8 +81,10 @@ public final class Bodies {
             throw new HttpRefusal(415, ErrorCode.INVALID, "the Content-Type must be " + MEDIA_TYPE);
         }
         try (JsonParser parser =
-                JSON.createParser(new ByteBufferBackedInputStream(request.body().duplicate()))) {
-            JsonNode tree = JSON.readTree(parser);
+                PARSERS.createParser(
+                        ObjectReadContext.empty(),
+                        new ByteBufferBackedInputStream(request.body().duplicate()))) {
+            JsonNode tree = Json.MAPPER.readTree(parser);
             if (tree == null || parser.nextToken() != null) {
                 throw invalid("the body must be exactly one JSON object");
             }
@@ -95,17 +93,19 @@ public final class Bodies {
             throw invalid(
                     "the body nests deeper than %d levels, or has an overlong name or number"
                             .formatted(MAX_DEPTH));
-        } catch (JsonProcessingException e) {
-            JsonLocation at = Objects.requireNonNullElse(e.getLocation(), JsonLocation.NA);
+        } catch (JacksonIOException _) {
+            throw invalid("the body is not valid UTF-8, UTF-16 or UTF-32");
+        } catch (JacksonException e) {
+            TokenStreamLocation at =
+                    Objects.requireNonNullElse(e.getLocation(), TokenStreamLocation.NA);
             // Jackson's message goes on with advice for Java programmers.
             String cause =
                     e.getOriginalMessage()
-                            .split(" \\((start marker|for |not recognized)|: enable", 2)[0];
+                            .split(" \\((start marker|for |not recognized)|: enable", 2)[0]
+                            .replace("Object property", "field");
             throw invalid(
                     "the body is not valid JSON at line %d, column %d: %s"
                             .formatted(at.getLineNr(), at.getColumnNr(), cause));
-        } catch (IOException _) {
-            throw invalid("the body is not valid UTF-8, UTF-16 or UTF-32");
         }
     }
 
@@ -130,7 +130,7 @@ public final class Bodies {
 
     private static void checkScalar(JsonNode node, Shape.Scalar scalar, String path) {
         switch (scalar) {
-            case STRING -> require(node.isTextual(), path, "a string");
+            case STRING -> require(node.isString(), path, "a string");
             case INT -> require(node.isInt(), path, "a 32-bit integer");
             case LONG -> require(node.isInt() || node.isLong(), path, "a 64-bit integer");
             case DOUBLE -> require(node.isNumber(), path, "a number");

@@ -1,14 +1,12 @@
 package io.ashlar.ops.cli.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import tools.jackson.core.JacksonException;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.apiclient.TokenFile;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,13 +70,10 @@ public record LoginFile(Path path, boolean chosen) {
     private Login parse() {
         try {
             Login login =
-                    JsonMapper.builder()
-                            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-                            .build()
-                            .readValue(String.join("\n", TextFile.read(path).lines()), Login.class);
+                    Json.requiringFields(Login.class)
+                            .readValue(String.join("\n", TextFile.read(path).lines()));
             return Optional.ofNullable(login).orElseThrow(this::malformed);
-        } catch (JsonProcessingException _) { // its message may quote the token
+        } catch (JacksonException _) { // its message may quote the token
             throw malformed();
         }
     }

@@ -1,6 +1,6 @@
 package io.ashlar.ops.cli.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
@@ -74,7 +74,7 @@ record DiskImage(Path file, String format, long bytes) {
         JsonNode info =
                 known.map(format -> info(qemuImg, file, "-f", format))
                         .orElseGet(() -> info(qemuImg, file));
-        String format = info.get("format").asText();
+        String format = info.get("format").asString();
         if (info.has("backing-filename")) {
             throw namesOtherFiles(name, format);
         }

@@ -14,7 +14,7 @@ import io.ashlar.ops.apiclient.ApiJobs;
 import io.ashlar.ops.apiclient.RelayClient;
 import io.ashlar.ops.cluster.LazyClient;
 import io.ashlar.ops.cluster.Wait;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import io.ashlar.ops.report.Report;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.report.BundleReport;
-import io.ashlar.ops.report.Json;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

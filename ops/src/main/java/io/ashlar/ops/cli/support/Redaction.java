@@ -1,10 +1,9 @@
 package io.ashlar.ops.cli.support;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
+import io.ashlar.ops.json.Json;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import java.io.StringWriter;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -40,7 +39,6 @@ final class Redaction {
             Pattern.compile("(" + SECRET_NAME + " *= *[\"']?)[^\\s\"']++");
 
     private static final Pattern SECRET_FIELD = Pattern.compile(SECRET_NAME + "$");
-    private static final JsonFactory JSON = new JsonFactory();
 
     private Redaction() {}
 
@@ -51,15 +49,15 @@ final class Redaction {
     }
 
     /** Changes only the content of strings, so that the result is valid JSON. */
-    static String ofJson(String json) throws IOException {
+    static String ofJson(String json) {
         StringWriter result = new StringWriter();
-        try (JsonParser in = JSON.createParser(json);
-                JsonGenerator out = JSON.createGenerator(result).useDefaultPrettyPrinter()) {
+        try (JsonParser in = Json.MAPPER.createParser(json);
+                JsonGenerator out = Json.INDENTED.createGenerator(result)) {
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
                 switch (token) {
-                    case FIELD_NAME -> out.writeFieldName(ofText(in.getText()));
+                    case PROPERTY_NAME -> out.writeName(ofText(in.getString()));
                     case VALUE_STRING ->
-                            out.writeString(isSecretField(in) ? REMOVED : ofText(in.getText()));
+                            out.writeString(isSecretField(in) ? REMOVED : ofText(in.getString()));
                     default -> out.copyCurrentEventExact(in);
                 }
             }
@@ -67,7 +65,7 @@ final class Redaction {
         return result + "\n";
     }
 
-    private static boolean isSecretField(JsonParser in) throws IOException {
+    private static boolean isSecretField(JsonParser in) {
         return SECRET_FIELD.matcher(Objects.toString(in.currentName(), "")).find();
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.ops.csi.claim;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.Events;
@@ -38,13 +38,13 @@ public final class KubernetesApi implements Kubernetes {
         Map<String, String> annotations = new HashMap<>();
         object.at("/metadata/annotations")
                 .properties()
-                .forEach(each -> annotations.put(each.getKey(), each.getValue().asText()));
+                .forEach(each -> annotations.put(each.getKey(), each.getValue().asString("")));
         return new Claim(
                 name,
                 Metadata.uid(object),
-                object.at("/spec/storageClassName").asText(""),
+                object.at("/spec/storageClassName").asString(""),
                 annotations,
-                object.at("/metadata/ownerReferences").findValuesAsText("kind"));
+                object.at("/metadata/ownerReferences").findValuesAsString("kind"));
     }
 
     @Override
@@ -73,15 +73,15 @@ public final class KubernetesApi implements Kubernetes {
 
     private static Optional<Binding> bindingOf(JsonNode volume) {
         Claim claim = claimOf(volume.path("spec"));
-        String phase = volume.at("/status/phase").asText();
-        String since = volume.at("/status/lastPhaseTransitionTime").asText("");
+        String phase = volume.at("/status/phase").asString("");
+        String since = volume.at("/status/lastPhaseTransitionTime").asString("");
         if (phase.equals("Bound")) {
             return Optional.of(new Binding(claim, Optional.empty()));
         }
         boolean retained =
                 phase.equals("Released")
                         && volume.at("/spec/persistentVolumeReclaimPolicy")
-                                .asText()
+                                .asString("")
                                 .equals("Retain");
         return retained && !since.isEmpty()
                 ? Optional.of(new Binding(claim, Optional.of(Instant.parse(since))))
@@ -91,9 +91,10 @@ public final class KubernetesApi implements Kubernetes {
     private static Claim claimOf(JsonNode volumeSpec) {
         JsonNode claim = volumeSpec.path("claimRef");
         return new Claim(
-                new ClaimName(claim.path("namespace").asText(), claim.path("name").asText()),
-                claim.path("uid").asText(),
-                volumeSpec.path("storageClassName").asText(""),
+                new ClaimName(
+                        claim.path("namespace").asString(""), claim.path("name").asString("")),
+                claim.path("uid").asString(""),
+                volumeSpec.path("storageClassName").asString(""),
                 Map.of(),
                 List.of());
     }

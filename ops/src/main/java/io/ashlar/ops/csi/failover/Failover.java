@@ -1,6 +1,6 @@
 package io.ashlar.ops.csi.failover;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.cluster.MetadataRequests;

@@ -1,6 +1,6 @@
 package io.ashlar.ops.csi.failover;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ final class NodeLeases {
 
         /** Empty if it was never renewed. */
         static Optional<Lease> of(JsonNode object) {
-            return Optional.ofNullable(object.at("/spec/renewTime").textValue())
+            return Optional.ofNullable(object.at("/spec/renewTime").stringValue(null))
                     .map(time ->
                             new Lease(
                                     Metadata.name(object),

@@ -1,7 +1,8 @@
 package io.ashlar.ops.csi.failover;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.service.Identity;
 import java.util.List;
@@ -36,7 +37,7 @@ record Plan(List<Pod> pods, List<Fence> volumes) {
     }
 
     void addTo(ObjectNode node) {
-        Metadata.annotations(node).put(ANNOTATION, Metadata.JSON.valueToTree(this).toString());
+        Metadata.annotations(node).put(ANNOTATION, Json.line(this));
     }
 
     static void removeFrom(ObjectNode node) {

@@ -1,7 +1,7 @@
 package io.ashlar.ops.csi.failover;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.Events;
@@ -144,7 +144,7 @@ record PlanExecution(Api api, Fencing fencing) {
     private void release(ObjectNode node, Set<String> volumes) {
         ArrayNode inUse = node.withArray("/status/volumesInUse");
         int before = inUse.size();
-        if (inUse.removeIf(volume -> volumes.contains(volume.asText())).size() != before) {
+        if (inUse.removeIf(volume -> volumes.contains(volume.asString(""))).size() != before) {
             api.updateStatus(Kind.NODE, node);
         }
     }

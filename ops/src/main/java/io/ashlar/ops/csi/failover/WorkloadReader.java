@@ -1,7 +1,7 @@
 package io.ashlar.ops.csi.failover;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.Kind;
@@ -47,7 +47,7 @@ record WorkloadReader(Api api, String namespace) {
         Set<String> unused =
                 node.at("/status/volumesInUse")
                         .valueStream()
-                        .map(JsonNode::asText)
+                        .map(JsonNode::asString)
                         .filter(volume -> volume.startsWith(IN_USE_PREFIX))
                         .map(volume -> volume.substring(IN_USE_PREFIX.length()))
                         .filter(handle ->
@@ -62,16 +62,16 @@ record WorkloadReader(Api api, String namespace) {
      * would not stage that volume again.
      */
     static boolean hasDetachedMounts(JsonNode node) {
-        List<String> attached = node.at("/status/volumesAttached").findValuesAsText("name");
+        List<String> attached = node.at("/status/volumesAttached").findValuesAsString("name");
         return node.at("/status/volumesInUse")
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .anyMatch(volume -> volume.startsWith(IN_USE_PREFIX) && !attached.contains(volume));
     }
 
     /** A finalizer can keep a pod after its forced deletion. */
     private static boolean hasEnded(JsonNode pod) {
-        return Set.of("Succeeded", "Failed").contains(pod.at("/status/phase").asText())
+        return Set.of("Succeeded", "Failed").contains(pod.at("/status/phase").asString(""))
                 || pod.at("/metadata/deletionGracePeriodSeconds").asInt(-1) == 0;
     }
 
@@ -81,7 +81,7 @@ record WorkloadReader(Api api, String namespace) {
                         Kind.VOLUME_ATTACHMENT.named(
                                 "", "csi-" + Sha256.ofText(handle + Identity.DRIVER + node)))
                 .flatMap(attachment ->
-                        volume(attachment.at("/spec/source/persistentVolumeName").asText()))
+                        volume(attachment.at("/spec/source/persistentVolumeName").asString("")))
                 .filter(PersistentVolumes::failsOver)
                 .isPresent();
     }
@@ -98,11 +98,11 @@ record WorkloadReader(Api api, String namespace) {
         List<String> obstacles = new ArrayList<>(obstacle(pod).stream().toList());
         boolean wanted = own;
         for (JsonNode source : pod.at("/spec/volumes")) {
-            String label = source.path("name").asText();
+            String label = source.path("name").asString("");
             Optional<ObjectNode> volume =
                     claimOf(name, source)
                             .flatMap(api::get)
-                            .flatMap(claim -> volume(claim.at("/spec/volumeName").asText()));
+                            .flatMap(claim -> volume(claim.at("/spec/volumeName").asString("")));
             Optional<String> handle = volume.flatMap(PersistentVolumes::handle);
             if (handle.isPresent()) {
                 handles.add(handle.get());
@@ -126,8 +126,8 @@ record WorkloadReader(Api api, String namespace) {
     private static Optional<Ref> claimOf(Ref pod, JsonNode source) {
         String claim =
                 source.has("ephemeral")
-                        ? pod.name() + "-" + source.path("name").asText()
-                        : source.at("/persistentVolumeClaim/claimName").asText();
+                        ? pod.name() + "-" + source.path("name").asString("")
+                        : source.at("/persistentVolumeClaim/claimName").asString("");
         return claim.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Kind.CLAIM.named(pod.namespace(), claim));
@@ -143,7 +143,7 @@ record WorkloadReader(Api api, String namespace) {
         return pod.path("spec").findValues("volumeMounts").stream()
                 .flatMap(JsonNode::valueStream)
                 .filter(mount -> mount.path("name").equals(source.path("name")))
-                .allMatch(mount -> mount.path("readOnly").asBoolean());
+                .allMatch(mount -> mount.path("readOnly").asBoolean(false));
     }
 
     /** Why the deletion of a pod would not start it on another node. */
@@ -151,8 +151,8 @@ record WorkloadReader(Api api, String namespace) {
         String owner =
                 pod.at("/metadata/ownerReferences")
                         .valueStream()
-                        .filter(reference -> reference.path("controller").asBoolean())
-                        .map(reference -> reference.path("kind").asText())
+                        .filter(reference -> reference.path("controller").asBoolean(false))
+                        .map(reference -> reference.path("kind").asString(""))
                         .findFirst()
                         .orElse("");
         if (Metadata.isTerminating(pod)) {

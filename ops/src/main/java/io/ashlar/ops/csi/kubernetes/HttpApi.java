@@ -1,9 +1,11 @@
 package io.ashlar.ops.csi.kubernetes;
 
+import tools.jackson.core.JacksonException;
+import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -71,7 +73,7 @@ public final class HttpApi implements Api {
                             .filter(answer -> answer.has("items"))
                             .orElseThrow(() -> failure("it does not list " + kind.path(namespace)));
             page.path("items").forEach(item -> visitor.accept((ObjectNode) item));
-            next = page.at("/metadata/continue").asText("");
+            next = page.at("/metadata/continue").asString("");
         } while (!next.isEmpty());
     }
 
@@ -98,7 +100,7 @@ public final class HttpApi implements Api {
 
     @Override
     public void delete(Ref object, String uid, boolean force) {
-        ObjectNode options = Metadata.JSON.createObjectNode();
+        ObjectNode options = Json.MAPPER.createObjectNode();
         options.putObject("preconditions").put("uid", uid);
         if (force) {
             options.put("gracePeriodSeconds", 0);
@@ -122,14 +124,14 @@ public final class HttpApi implements Api {
                     connection.setDoOutput(true);
                     connection.setRequestProperty("Content-Type", "application/json");
                     try (OutputStream out = connection.getOutputStream()) {
-                        Metadata.JSON.writeValue(out, body.get());
+                        out.write(Json.MAPPER.writeValueAsBytes(body.get()));
                     }
                 }
                 return answer(connection);
             } finally {
                 connection.disconnect();
             }
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             throw failure(Reason.of(e));
         }
     }
@@ -162,16 +164,16 @@ public final class HttpApi implements Api {
         int status = connection.getResponseCode();
         if (status / 100 == 2) {
             try (InputStream in = connection.getInputStream()) {
-                if (Metadata.JSON.readTree(in) instanceof ObjectNode object) {
+                if (Json.MAPPER.readTree(in.readAllBytes()) instanceof ObjectNode object) {
                     return Optional.of(object);
                 }
                 throw failure("its answer is not a Kubernetes object");
             }
         }
         JsonNode error = error(connection);
-        String message = error.path("message").asText();
+        String message = error.path("message").asString("");
         // A 404 from anything but the API server must not pass for a deleted object.
-        return switch (error.path("reason").asText()) {
+        return switch (error.path("reason").asString("")) {
             case "NotFound" -> Optional.empty();
             case "AlreadyExists", "Conflict" ->
                     throw new StorageException(ErrorCode.CONFLICT, message);
@@ -182,10 +184,10 @@ public final class HttpApi implements Api {
     private static JsonNode error(HttpURLConnection connection) {
         try (InputStream in = connection.getErrorStream()) {
             return in == null
-                    ? Metadata.JSON.missingNode()
-                    : Metadata.JSON.readTree(in.readNBytes(MAX_ERROR_BYTES));
+                    ? Json.MAPPER.missingNode()
+                    : Json.treeOrMissing(in.readNBytes(MAX_ERROR_BYTES));
         } catch (IOException _) {
-            return Metadata.JSON.missingNode();
+            return Json.MAPPER.missingNode();
         }
     }
 

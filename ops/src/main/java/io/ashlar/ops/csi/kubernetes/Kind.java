@@ -1,9 +1,10 @@
 package io.ashlar.ops.csi.kubernetes;
 
+import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.net.URLEncoder;
 import java.util.Locale;
 
@@ -45,11 +46,11 @@ public enum Kind {
 
     /** Names the object with this content. */
     public Ref of(JsonNode object) {
-        return named(object.at("/metadata/namespace").asText(), Metadata.name(object));
+        return named(object.at("/metadata/namespace").asString(""), Metadata.name(object));
     }
 
     /** Returns an object that has only {@code apiVersion} and {@code kind}. */
     ObjectNode newObject() {
-        return Metadata.JSON.createObjectNode().put("apiVersion", apiVersion).put("kind", title);
+        return Json.MAPPER.createObjectNode().put("apiVersion", apiVersion).put("kind", title);
     }
 }

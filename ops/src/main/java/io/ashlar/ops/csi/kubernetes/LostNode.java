@@ -1,7 +1,7 @@
 package io.ashlar.ops.csi.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.csi.service.Identity;
@@ -49,7 +49,8 @@ public final class LostNode {
 
     public static void unmark(ObjectNode node) {
         Metadata.labels(node).remove(KEY);
-        node.withArray("/spec/taints").removeIf(taint -> taint.path("key").asText().equals(KEY));
+        node.withArray("/spec/taints")
+                .removeIf(taint -> taint.path("key").asString("").equals(KEY));
     }
 
     /** Whether the scheduler could put the pod's successor on a marked node. */
@@ -57,7 +58,8 @@ public final class LostNode {
         return pod.at("/spec/tolerations")
                 .valueStream()
                 .anyMatch(toleration ->
-                        Set.of("", KEY).contains(toleration.path("key").asText())
-                                && Set.of("", EFFECT).contains(toleration.path("effect").asText()));
+                        Set.of("", KEY).contains(toleration.path("key").asString(""))
+                                && Set.of("", EFFECT)
+                                        .contains(toleration.path("effect").asString("")));
     }
 }

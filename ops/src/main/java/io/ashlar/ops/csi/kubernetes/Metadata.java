@@ -1,36 +1,31 @@
 package io.ashlar.ops.csi.kubernetes;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.ops.json.Json;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 
 /** Reads the fields that all Kubernetes objects have. An absent text is empty. */
 public final class Metadata {
 
-    /** It ignores unknown fields, because an earlier version may read what a later one stored. */
-    public static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-
     private Metadata() {}
 
     public static String name(JsonNode object) {
-        return object.at("/metadata/name").asText();
+        return object.at("/metadata/name").asString("");
     }
 
     public static String uid(JsonNode object) {
-        return object.at("/metadata/uid").asText();
+        return object.at("/metadata/uid").asString("");
     }
 
     public static String label(JsonNode object, String key) {
-        return object.at("/metadata/labels").path(key).asText();
+        return object.at("/metadata/labels").path(key).asString("");
     }
 
     public static String annotation(JsonNode object, String key) {
-        return object.at("/metadata/annotations").path(key).asText();
+        return object.at("/metadata/annotations").path(key).asString("");
     }
 
     /** Returns the annotations for changing them. */
@@ -44,14 +39,14 @@ public final class Metadata {
     }
 
     public static boolean isTerminating(JsonNode object) {
-        return object.at("/metadata/deletionTimestamp").isTextual();
+        return object.at("/metadata/deletionTimestamp").isString();
     }
 
     /** Parses JSON that the driver has stored in an object. */
     public static <T> T parse(String text, Class<T> type) {
         try {
-            return JSON.readValue(text, type);
-        } catch (JsonProcessingException e) {
+            return Json.MAPPER.readValue(text, type);
+        } catch (JacksonException e) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
                     "cannot parse the %s: %s"

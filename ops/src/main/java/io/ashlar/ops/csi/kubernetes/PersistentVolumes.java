@@ -1,7 +1,7 @@
 package io.ashlar.ops.csi.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.ops.csi.service.Identity;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -31,8 +31,8 @@ public final class PersistentVolumes {
 
     /** The CSI volume id; empty if the volume belongs to another driver. */
     public static Optional<String> handle(JsonNode volume) {
-        return volume.at("/spec/csi/driver").asText().equals(Identity.DRIVER)
-                ? Optional.of(volume.at("/spec/csi/volumeHandle").asText())
+        return volume.at("/spec/csi/driver").asString("").equals(Identity.DRIVER)
+                ? Optional.of(volume.at("/spec/csi/volumeHandle").asString(""))
                 : Optional.empty();
     }
 
@@ -60,13 +60,13 @@ public final class PersistentVolumes {
         String annotation = Metadata.annotation(volume, FAILOVER_ANNOTATION);
         return Boolean.parseBoolean(
                 annotation.isEmpty()
-                        ? volume.at("/spec/csi/volumeAttributes").path(FAILOVER).asText()
+                        ? volume.at("/spec/csi/volumeAttributes").path(FAILOVER).asString("")
                         : annotation);
     }
 
     /** The bytes of a quantity such as {@code 128Mi}; 0 if it is absent. */
     public static long bytes(JsonNode quantity) {
-        Matcher parts = QUANTITY.matcher(quantity.asText());
+        Matcher parts = QUANTITY.matcher(quantity.asString(""));
         if (!parts.matches()) {
             return 0;
         }

@@ -2,7 +2,7 @@ package io.ashlar.ops.csi.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import java.net.URLEncoder;
 
 /** The kind and name of an object. The namespace of a cluster-wide object is empty. */

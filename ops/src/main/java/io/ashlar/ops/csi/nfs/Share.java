@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.nfs;
 
+import io.ashlar.ops.json.Json;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.netty.util.NetUtil;
@@ -79,7 +80,7 @@ public record Share(
     }
 
     public String text() {
-        return Metadata.JSON.valueToTree(this).toString();
+        return Json.line(this);
     }
 
     /** Adds a node, or changes its addresses. */

@@ -1,7 +1,8 @@
 package io.ashlar.ops.csi.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
@@ -19,8 +20,6 @@ import java.util.Optional;
 /** A minimal client of the QEMU Machine Protocol: one line of JSON per command and reply. */
 final class Qmp implements AutoCloseable {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private final SocketChannel channel;
     private final BufferedReader in;
     private final OutputStream out;
@@ -37,7 +36,7 @@ final class Qmp implements AutoCloseable {
             monitor.answer(); // the greeting
             monitor.run("qmp_capabilities", Map.of());
             return monitor;
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             throw new StorageException(
                     ErrorCode.IO,
                     "cannot connect to the qemu monitor at " + socket + ": " + Reason.of(e),
@@ -49,11 +48,12 @@ final class Qmp implements AutoCloseable {
     Optional<String> run(String command, Map<String, Object> arguments) {
         try {
             Map<String, Object> line = Map.of("execute", command, "arguments", arguments);
-            out.write((JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8));
+            out.write(
+                    (Json.MAPPER.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8));
             out.flush();
             JsonNode answer = answer();
-            return Optional.ofNullable(answer.get("error")).map(e -> e.path("desc").asText());
-        } catch (IOException e) {
+            return Optional.ofNullable(answer.get("error")).map(e -> e.path("desc").asString(""));
+        } catch (IOException | JacksonException e) {
             throw new StorageException(ErrorCode.IO, "qemu does not answer: " + Reason.of(e), e);
         }
     }
@@ -65,7 +65,7 @@ final class Qmp implements AutoCloseable {
             if (line == null) {
                 throw new IOException("the monitor closed the connection");
             }
-            JsonNode message = JSON.readTree(line);
+            JsonNode message = Json.MAPPER.readTree(line);
             if (!message.has("event")) {
                 return message;
             }

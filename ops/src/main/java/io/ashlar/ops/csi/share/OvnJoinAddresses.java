@@ -1,7 +1,8 @@
 package io.ashlar.ops.csi.share;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
@@ -33,12 +34,12 @@ final class OvnJoinAddresses {
         List<String> annotated =
                 Stream.of(json(node, BY_NETWORK).path("default"), json(node, OF_DEFAULT_NETWORK))
                         .flatMap(JsonNode::valueStream)
-                        .map(cidr -> cidr.asText().replaceFirst("/\\d+$", ""))
+                        .map(cidr -> cidr.asString("").replaceFirst("/\\d+$", ""))
                         .filter(text ->
                                 NetUtil.isValidIpV4Address(text)
                                         || NetUtil.isValidIpV6Address(text))
                         .toList();
-        return annotated.isEmpty() ? derived(json(node, NODE_ID).asInt(), interfaces) : annotated;
+        return annotated.isEmpty() ? derived(json(node, NODE_ID).asInt(0), interfaces) : annotated;
     }
 
     /**
@@ -70,10 +71,7 @@ final class OvnJoinAddresses {
 
     /** An annotation that cannot be read must not keep the node's other addresses out. */
     private static JsonNode json(JsonNode node, String annotation) {
-        try {
-            return Metadata.JSON.readTree(Metadata.annotation(node, annotation));
-        } catch (JsonProcessingException _) {
-            return Metadata.JSON.missingNode();
-        }
+        return Json.treeOrMissing(
+                Metadata.annotation(node, annotation).getBytes(StandardCharsets.UTF_8));
     }
 }

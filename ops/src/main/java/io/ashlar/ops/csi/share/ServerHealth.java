@@ -1,7 +1,8 @@
 package io.ashlar.ops.csi.share;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.cluster.MetadataRequests;
@@ -87,18 +88,18 @@ final class ServerHealth {
      * serving unless its node is dead.
      */
     private boolean isServing(JsonNode pod) {
-        return readiness(pod).path("status").asText().equals("True")
-                || (pod.at("/status/containerStatuses/0/ready").asBoolean()
+        return readiness(pod).path("status").asString("").equals("True")
+                || (pod.at("/status/containerStatuses/0/ready").asBoolean(false)
                         && !Heartbeats.isSilent(
-                                metadata, pod.at("/spec/nodeName").asText(), List.of()));
+                                metadata, pod.at("/spec/nodeName").asString(""), List.of()));
     }
 
     private static JsonNode readiness(JsonNode pod) {
         return pod.at("/status/conditions")
                 .valueStream()
-                .filter(condition -> condition.path("type").asText().equals("Ready"))
+                .filter(condition -> condition.path("type").asString("").equals("Ready"))
                 .findFirst()
-                .orElse(Metadata.JSON.missingNode());
+                .orElse(Json.MAPPER.missingNode());
     }
 
     /** An outage may have begun before this process started. */
@@ -106,7 +107,7 @@ final class ServerHealth {
         return pod.map(found ->
                         readiness(found)
                                 .path("lastTransitionTime")
-                                .asText(found.at("/metadata/creationTimestamp").asText()))
+                                .asString(found.at("/metadata/creationTimestamp").asString("")))
                 .filter(time -> !time.isEmpty())
                 .map(Instant::parse)
                 .orElseGet(clock::instant);
@@ -120,12 +121,12 @@ final class ServerHealth {
                         Api.withField("type=Warning,involvedObject.uid=" + Metadata.uid(pod)))
                 .stream()
                 .filter(event -> !isNormalAtStart(event, pod))
-                .max(Comparator.comparing(event -> event.path("lastTimestamp").asText("")))
-                .map(event -> event.path("message").asText());
+                .max(Comparator.comparing(event -> event.path("lastTimestamp").asString("")))
+                .map(event -> event.path("message").asString(""));
     }
 
     private static boolean isNormalAtStart(JsonNode event, JsonNode pod) {
-        String reason = event.path("reason").asText();
+        String reason = event.path("reason").asString("");
         return reason.equals("Unhealthy")
                 || (reason.equals("FailedScheduling") && pod.path("spec").has("nodeName"));
     }
@@ -138,9 +139,9 @@ final class ServerHealth {
                         Events.warnOnce(
                                 api,
                                 Kind.CLAIM.named(
-                                        claim.path("namespace").asText(),
-                                        claim.path("name").asText()),
-                                claim.path("uid").asText(),
+                                        claim.path("namespace").asString(""),
+                                        claim.path("name").asString("")),
+                                claim.path("uid").asString(""),
                                 "NfsServerNotReady",
                                 "the NFS server %s is not ready: %s"
                                         .formatted(store.ref(Kind.POD, volume), warning)));

@@ -1,8 +1,9 @@
 package io.ashlar.ops.csi.share;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.ops.json.Json;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -52,11 +53,11 @@ final class ServerObjects {
         Share share = stored.share();
         ObjectNode service = createIfMissing(stored, Kind.SERVICE, () -> service(share));
         Share located =
-                store.replace(stored, share.at(service.at("/spec/clusterIP").asText())).share();
+                store.replace(stored, share.at(service.at("/spec/clusterIP").asString(""))).share();
         ObjectNode volume =
                 createIfMissing(stored, Kind.PERSISTENT_VOLUME, () -> volume(share, bytes));
         if (volume.at("/status/phase")
-                .asText()
+                .asString("")
                 .equals("Released")) { // its claim was deleted by hand
             api.delete(Kind.PERSISTENT_VOLUME.of(volume), Metadata.uid(volume), /* force= */ false);
             throw new StorageException(
@@ -79,7 +80,7 @@ final class ServerObjects {
         return api.get(store.ref(kind, volume))
                 .orElseGet(() -> {
                     ObjectNode object = store.newObject(kind, volume);
-                    object.set("spec", Metadata.JSON.valueToTree(spec.get()));
+                    object.set("spec", Json.MAPPER.valueToTree(spec.get()));
                     if (kind != Kind.PERSISTENT_VOLUME) {
                         ObjectNode reference =
                                 store.ref(Kind.CONFIG_MAP, volume)
@@ -112,7 +113,7 @@ final class ServerObjects {
         JsonNode original =
                 PersistentVolumes.find(api, share.volume())
                         .map(found -> found.path("spec"))
-                        .orElse(Metadata.JSON.missingNode());
+                        .orElse(Json.MAPPER.missingNode());
         Map<String, Object> spec = new HashMap<>();
         spec.put("accessModes", List.of("ReadWriteOnce"));
         spec.put("capacity", Map.of("storage", Long.toString(bytes)));
@@ -132,7 +133,7 @@ final class ServerObjects {
                         Map.of(PersistentVolumes.FAILOVER, "true")));
         spec.put("mountOptions", share.mountOptions());
         spec.put("persistentVolumeReclaimPolicy", "Retain");
-        spec.put("storageClassName", original.path("storageClassName").asText());
+        spec.put("storageClassName", original.path("storageClassName").asString(""));
         if (original.has("nodeAffinity")) {
             spec.put("nodeAffinity", original.get("nodeAffinity"));
         }
@@ -143,7 +144,7 @@ final class ServerObjects {
         return Map.of(
                 "accessModes", volume.at("/spec/accessModes"),
                 "resources", Map.of("requests", volume.at("/spec/capacity")),
-                "storageClassName", volume.at("/spec/storageClassName").asText(),
+                "storageClassName", volume.at("/spec/storageClassName").asString(""),
                 "volumeName", Metadata.name(volume));
     }
 
@@ -198,7 +199,7 @@ final class ServerObjects {
                 Kind.VOLUME_ATTACHMENT,
                 "",
                 Map.of(),
-                each -> attached.add(each.at("/spec/source/persistentVolumeName").asText()));
+                each -> attached.add(each.at("/spec/source/persistentVolumeName").asString("")));
         return attached.contains(ShareStore.name(volume));
     }
 

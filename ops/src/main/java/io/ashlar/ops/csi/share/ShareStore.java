@@ -1,7 +1,7 @@
 package io.ashlar.ops.csi.share;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -46,7 +46,7 @@ public record ShareStore(
     record Stored(Share share, ObjectNode configMap) {
         static Stored of(ObjectNode configMap) {
             return new Stored(
-                    Share.parse(configMap.path("data").path(Share.FILE).asText()), configMap);
+                    Share.parse(configMap.path("data").path(Share.FILE).asString("")), configMap);
         }
     }
 
@@ -164,17 +164,17 @@ public record ShareStore(
     /** A pod that has no node yet will start with the current list. */
     boolean isEnforced(Share share) {
         Optional<ObjectNode> pod = api.get(ref(Kind.POD, share.volume()));
-        if (pod.isEmpty() || pod.get().at("/spec/nodeName").asText().isEmpty()) {
+        if (pod.isEmpty() || pod.get().at("/spec/nodeName").asString("").isEmpty()) {
             return true;
         }
-        String address = pod.get().at("/status/podIP").asText();
+        String address = pod.get().at("/status/podIP").asString("");
         long version = address.isEmpty() ? 0 : enforcedVersion.applyAsLong(address);
         return version >= share.version() || (version == 0 && cannotStart(pod.get()));
     }
 
     /** A pod that is only starting may have got the previous list a moment ago. */
     private static boolean cannotStart(JsonNode pod) {
-        String started = pod.at("/status/startTime").asText();
+        String started = pod.at("/status/startTime").asString("");
         return pod.at("/status/containerStatuses/0/state").has("waiting")
                 && !started.isEmpty()
                 && Instant.parse(started).plus(START_TIMEOUT).isBefore(Instant.now());

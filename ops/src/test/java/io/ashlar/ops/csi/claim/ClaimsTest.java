@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
@@ -314,13 +314,13 @@ class ClaimsTest {
 
         restarted.check();
 
-        String event = api.events.getFirst().get("message").asText();
+        String event = api.events.getFirst().get("message").asString();
         assertTrue(event.contains("together with other volumes"), event);
         assertEquals(
                 List.of(
                         "the backup to /no/such/store is due, but no runner is alive",
                         "the backup to /new is due, but no runner is alive"),
-                api.events.stream().skip(1).map(later -> later.get("message").asText()).toList());
+                api.events.stream().skip(1).map(later -> later.get("message").asString()).toList());
         assertEquals(
                 List.of(STORE, "/new"),
                 jobs("pvc-1").stream().map(job -> job.task().store()).toList());
@@ -344,7 +344,7 @@ class ClaimsTest {
 
         assertEquals(
                 "cannot move the backup schedule to the new store: refused",
-                api.events.getFirst().get("message").asText());
+                api.events.getFirst().get("message").asString());
         assertScheduled("pvc-1");
     }
 
@@ -647,9 +647,9 @@ class ClaimsTest {
                         "the backup to /no/such/store is due, but no runner is alive",
                         failed,
                         failed),
-                api.events.stream().map(event -> event.get("message").asText()).toList());
+                api.events.stream().map(event -> event.get("message").asString()).toList());
         JsonNode event = api.events.getLast();
-        assertEquals("uid-db", event.at("/involvedObject/uid").asText());
+        assertEquals("uid-db", event.at("/involvedObject/uid").asString());
 
         catalog.submit(new Command.RemoveJob(catalog.job().id()));
         api.events.clear();
@@ -672,7 +672,7 @@ class ClaimsTest {
                 Optional.of(snapshot));
 
         assertEquals(volume("pvc-0").id(), volume("pvc-1").origin().orElseThrow().volume());
-        assertEquals("RestoreIgnored", api.events.getFirst().get("reason").asText());
+        assertEquals("RestoreIgnored", api.events.getFirst().get("reason").asString());
     }
 
     @Test
@@ -726,7 +726,7 @@ class ClaimsTest {
         assertRefused(Status.FAILED_PRECONDITION, "another key", claim("1", "", SCHEDULES));
 
         create("1", claim("1", "", ""));
-        assertEquals("BackupsUnknown", api.events.getFirst().get("reason").asText());
+        assertEquals("BackupsUnknown", api.events.getFirst().get("reason").asString());
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.ashlar.ops.csi.claim;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.VolumeCompression;
@@ -100,7 +100,7 @@ class StorageClassTest {
     @Test
     void theChartAndCinderOfferEverySetting() throws IOException {
         JsonNode chart =
-                new ObjectMapper()
+                Json.MAPPER
                         .readTree(Path.of("kubernetes/chart/values.schema.json").toFile())
                         .get("properties");
         String cinder =

@@ -1,11 +1,12 @@
 package io.ashlar.ops.csi.failover;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -207,7 +208,8 @@ class NodeFailoverTest {
         assertTrue(api.events("db").getFirst().contains("lost node n1. It is fenced from data"));
         pass(600);
         assertEquals(
-                List.of("other", LostNode.KEY), node().at("/spec/taints").findValuesAsText("key"));
+                List.of("other", LostNode.KEY),
+                node().at("/spec/taints").findValuesAsString("key"));
         bringBack("n1");
         pass(10);
         api.put(NODE, "{'status': {'volumesInUse': ['kubernetes.io/csi/csi.ashlar.io^data']}}");
@@ -217,7 +219,7 @@ class NodeFailoverTest {
         unstaged.withArray("/status/volumesInUse").removeAll();
         api.updateStatus(Kind.NODE, unstaged);
         pass(2);
-        assertEquals(List.of("other"), node().at("/spec/taints").findValuesAsText("key"));
+        assertEquals(List.of("other"), node().at("/spec/taints").findValuesAsString("key"));
         assertFalse(LostNode.isMarked(node()));
     }
 
@@ -532,7 +534,7 @@ class NodeFailoverTest {
                 new Shares(
                         metadata,
                         shares,
-                        Metadata.JSON.createObjectNode(),
+                        Json.MAPPER.createObjectNode(),
                         true,
                         InstantSource.system());
         Capability.Mount mount = new Capability.Mount("", List.of(), "");

@@ -1,11 +1,12 @@
 package io.ashlar.ops.csi.share;
 
+import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
@@ -70,7 +71,7 @@ class SharesTest {
     }
 
     private Shares controller(String image) {
-        ObjectNode template = Metadata.JSON.createObjectNode();
+        ObjectNode template = Json.MAPPER.createObjectNode();
         template.withArray("/spec/containers").addObject().put("image", image);
         return new Shares(
                 MetadataRequests.over(cluster), store, template, trustedNetwork, () -> now);
@@ -115,9 +116,9 @@ class SharesTest {
         JsonNode volume = object(Kind.PERSISTENT_VOLUME);
         assertEquals(Optional.of("data+server"), PersistentVolumes.handle(volume));
         assertTrue(PersistentVolumes.failsOver(volume));
-        assertEquals("Retain", volume.at("/spec/persistentVolumeReclaimPolicy").asText());
+        assertEquals("Retain", volume.at("/spec/persistentVolumeReclaimPolicy").asString());
         assertEquals("[\"dirsync\",\"noatime\"]", volume.at("/spec/mountOptions").toString());
-        assertEquals("gold", object(Kind.CLAIM).at("/spec/storageClassName").asText());
+        assertEquals("gold", object(Kind.CLAIM).at("/spec/storageClassName").asString());
         assertEquals(Map.of(), new KubernetesApi(api).bindings());
     }
 
@@ -292,7 +293,7 @@ class SharesTest {
         assertEquals(address, publish("n2"));
         shares.unpublish("data", Optional.of("n2"));
         shares.checkAll();
-        assertEquals(address, object(Kind.SERVICE).at("/spec/clusterIP").asText());
+        assertEquals(address, object(Kind.SERVICE).at("/spec/clusterIP").asString());
         switch (fate) {
             case "returns" -> {
                 LostNode.unmark(marked);
@@ -367,7 +368,7 @@ class SharesTest {
         all.stream().filter(name -> name.kind() != Kind.CONFIG_MAP).forEach(api::remove);
         shares.checkAll();
         assertEquals(all, Set.copyOf(api.all()));
-        assertEquals(address, object(Kind.SERVICE).at("/spec/clusterIP").asText());
+        assertEquals(address, object(Kind.SERVICE).at("/spec/clusterIP").asString());
     }
 
     @Test
@@ -377,9 +378,9 @@ class SharesTest {
         controller("new").checkAll();
         assertEquals(
                 "new",
-                object(Kind.STATEFUL_SET).at("/spec/template/spec/containers/0/image").asText());
+                object(Kind.STATEFUL_SET).at("/spec/template/spec/containers/0/image").asString());
         assertEquals(
-                "OnDelete", object(Kind.STATEFUL_SET).at("/spec/updateStrategy/type").asText());
+                "OnDelete", object(Kind.STATEFUL_SET).at("/spec/updateStrategy/type").asString());
         assertTrue(api.get(store.ref(Kind.POD, "data")).isPresent());
     }
 
