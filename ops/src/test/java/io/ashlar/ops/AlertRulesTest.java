@@ -3,6 +3,7 @@ package io.ashlar.ops;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Map;
 import io.ashlar.metadata.model.ProblemKind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,21 +18,21 @@ import org.junit.jupiter.api.Test;
 /** Checks that the alerts are complete. {@code PrometheusIT} checks when they fire. */
 class AlertRulesTest {
     /** The kinds of problems whose alert uses a more specific metric. */
-    private static final Set<ProblemKind> OTHER_METRIC =
-            Set.of(
-                    ProblemKind.DEGRADED,
-                    ProblemKind.UNAVAILABLE,
-                    ProblemKind.DEVICE_FULL,
-                    ProblemKind.DEVICE_HUNG,
-                    ProblemKind.PEER_DOWN,
-                    ProblemKind.WRITES_WAIT,
-                    ProblemKind.UNREACHABLE,
-                    ProblemKind.SLOW_DEVICE,
-                    ProblemKind.BACKUP,
-                    ProblemKind.DRILL,
-                    ProblemKind.NO_RUNNER,
-                    ProblemKind.PEERS,
-                    ProblemKind.MAINTENANCE_EXPIRED);
+    private static final Map<ProblemKind, String> OTHER_METRIC =
+            Map.ofEntries(
+                    Map.entry(ProblemKind.DEGRADED, "AshlarVolumeDegraded"),
+                    Map.entry(ProblemKind.UNAVAILABLE, "AshlarVolumeUnavailable"),
+                    Map.entry(ProblemKind.DEVICE_FULL, "AshlarDeviceFull"),
+                    Map.entry(ProblemKind.DEVICE_HUNG, "AshlarDeviceHangs"),
+                    Map.entry(ProblemKind.PEER_DOWN, "AshlarMetadataPeerDown"),
+                    Map.entry(ProblemKind.WRITES_WAIT, "AshlarWritesWait"),
+                    Map.entry(ProblemKind.UNREACHABLE, "AshlarPeerUnreachable"),
+                    Map.entry(ProblemKind.SLOW_DEVICE, "AshlarDeviceSlow"),
+                    Map.entry(ProblemKind.BACKUP, "AshlarBackupFailing"),
+                    Map.entry(ProblemKind.DRILL, "AshlarRestoreDrillFailing"),
+                    Map.entry(ProblemKind.NO_RUNNER, "AshlarNoRunner"),
+                    Map.entry(ProblemKind.PEERS, "AshlarMetadataPeerDown"),
+                    Map.entry(ProblemKind.MAINTENANCE_EXPIRED, "AshlarMaintenanceExpired"));
 
     private static String read(String file) throws IOException {
         return Files.readString(Path.of(file));
@@ -49,13 +50,17 @@ class AlertRulesTest {
     void everyKindOfProblemHasAnAlertOrAReasonForNone() throws Exception {
         String rules = read("metrics/alerts.yaml");
         kindsIn(rules).forEach(id -> assertTrue(ProblemKind.withId(id).isPresent(), id));
+        String conditions = String.join("\n", find("(?s)alert: (.*?)annotations:", rules));
         // An operator has asked for maintenance mode, and its expiry has an alert.
         for (ProblemKind kind : EnumSet.complementOf(EnumSet.of(ProblemKind.MAINTENANCE))) {
-            List<String> rule = find("(?s)alert: " + kind.alert() + "\n(.*?)annotations:", rules);
-            assertEquals(1, rule.size(), kind::id);
-            assertTrue(
-                    OTHER_METRIC.contains(kind) || kindsIn(rule.getFirst()).contains(kind.id()),
-                    kind::id);
+            if (OTHER_METRIC.containsKey(kind)) {
+                assertEquals(
+                        1,
+                        find("(alert: " + OTHER_METRIC.get(kind) + ")\n", rules).size(),
+                        kind::id);
+            } else {
+                assertTrue(kindsIn(conditions).contains(kind.id()), kind::id);
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
+import io.ashlar.metadata.model.ProblemKind;
 import com.codahale.metrics.Counter;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.Await;
@@ -67,7 +68,7 @@ final class SlowDeviceTest {
     private static boolean reportsSlow(TestCluster cluster, List<String> servers) {
         return cluster.client().ask(new Query.ShowStatus()) instanceof Answer.Status status
                 && status.problems().stream()
-                        .filter(problem -> problem.kind().equals(Problem.SLOW_DEVICE))
+                        .filter(problem -> problem.is(ProblemKind.SLOW_DEVICE))
                         .map(Problem::subject)
                         .toList()
                         .equals(servers);

@@ -4,12 +4,12 @@ import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
@@ -69,7 +69,7 @@ class SpaceGrantsTest {
     private static boolean flattenWaits(TestCluster cluster) {
         return ((Answer.Servers) cluster.client().ask(new Query.ListServers(true)))
                 .problems().stream()
-                        .filter(problem -> problem.kind().equals(Problem.WAITS_FOR_SPACE))
+                        .filter(problem -> problem.is(ProblemKind.WAITS_FOR_SPACE))
                         .anyMatch(problem -> problem.subject().equals("clone"));
     }
 

@@ -397,7 +397,7 @@ class HealthTest extends CatalogFixture {
         assertEquals(1, tolerance(db).reads());
         assertEquals(List.of(Kind.WAITS_FOR_DEVICE, Kind.HUNG), faults(strict));
         assertEquals(List.of(server(1).name()), problems(ProblemKind.DEVICE_HUNG.id()));
-        assertEquals(List.of("db", "strict"), problems(Problem.DEGRADED));
+        assertEquals(List.of("db", "strict"), problems(ProblemKind.DEGRADED.id()));
     }
 
     @Test

@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -287,7 +288,7 @@ class MaintenanceTest extends CatalogFixture {
         MaintenanceExpiry.due(tables, now).forEach(catalog::submit);
         assertEquals(List.of(), MaintenanceExpiry.due(tables, now));
         assertEquals(
-                List.of(Problem.MAINTENANCE_EXPIRED),
+                List.of(ProblemKind.MAINTENANCE_EXPIRED.id()),
                 Reader.problems(tables, Observed.NOTHING).stream().map(Problem::kind).toList());
         assertEquals(List.of(), repairs.due(tables, 6 * GRACE));
         assertEquals(1, repairs.due(tables, 7 * GRACE).size());

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -272,7 +273,7 @@ class MovesTest {
         cluster.foreign.put(device(40), 900 * MIB);
         cluster.settle();
         assertEquals(
-                List.of(Problem.DEVICE_STUCK),
+                List.of(ProblemKind.DEVICE_STUCK.id()),
                 cluster.balance(false).problems().stream().map(Problem::kind).toList());
     }
 

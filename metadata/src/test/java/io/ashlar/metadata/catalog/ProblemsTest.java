@@ -9,6 +9,7 @@ import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
@@ -43,7 +44,7 @@ class ProblemsTest extends CatalogFixture {
                 "writes to volume 'db' wait: it has 1 of the 2 in-sync copies that it requires; bring back its other mirrors, or accept the risk with 'ashlar volume set db --min-copies 1' (command line of 0.4.0 or later)",
                 status().problems().getFirst().message());
         Problem problem = status().problems().get(1);
-        assertEquals(Problem.DEGRADED, problem.kind());
+        assertEquals(ProblemKind.DEGRADED.id(), problem.kind());
         assertEquals(
                 "volume 'db' has 1 of 3 mirrors; not reachable: server-2, server-3",
                 problem.message());
@@ -66,7 +67,7 @@ class ProblemsTest extends CatalogFixture {
         drainServer(2);
 
         Problem problem = status().problems().getFirst();
-        assertEquals(Problem.STUCK, problem.kind());
+        assertEquals(ProblemKind.STUCK.id(), problem.kind());
         assertEquals("server-2", problem.subject());
         assertContains(problem.message(), "needs 3 servers", "2 can");
 

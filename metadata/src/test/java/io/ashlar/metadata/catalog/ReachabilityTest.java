@@ -10,6 +10,7 @@ import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -103,7 +104,7 @@ class ReachabilityTest extends CatalogFixture {
         Answer.Status status = status();
         assertEquals(1, status.problems().size(), status.toString());
         Problem problem = status.problems().getFirst();
-        assertEquals(Problem.UNREACHABLE, problem.kind());
+        assertEquals(ProblemKind.UNREACHABLE.id(), problem.kind());
         assertEquals("server-4", problem.subject());
         assertContains(problem.message(), "server-1, server-2", "no route to host");
 

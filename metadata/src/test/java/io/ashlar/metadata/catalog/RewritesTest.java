@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -308,7 +309,7 @@ class RewritesTest {
                 () -> cluster.status().problems().stream().map(Problem::kind).toList();
         assertEquals(List.of(), kinds.get());
         cluster.now += Liveness.TIMEOUT.toMillis();
-        assertEquals(List.of(Problem.REWRITE_INTERRUPTED), kinds.get());
+        assertEquals(List.of(ProblemKind.REWRITE_INTERRUPTED.id()), kinds.get());
     }
 
     @Test

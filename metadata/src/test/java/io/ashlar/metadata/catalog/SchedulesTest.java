@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
@@ -212,7 +213,7 @@ class SchedulesTest extends CatalogFixture {
 
     /** Returns the volumes whose schedules the status reports as failing. */
     private List<String> failing() {
-        return problemsOf(Problem.SCHEDULE).stream().map(Problem::subject).toList();
+        return problemsOf(ProblemKind.SCHEDULE.id()).stream().map(Problem::subject).toList();
     }
 
     @Test

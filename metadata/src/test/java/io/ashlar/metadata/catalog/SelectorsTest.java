@@ -95,8 +95,8 @@ class SelectorsTest {
 
     private List<Problem> problems() {
         return cluster.problemsOf(
-                Problem.BACKUP,
-                Problem.SCHEDULE,
+                ProblemKind.BACKUP.id(),
+                ProblemKind.SCHEDULE.id(),
                 ProblemKind.SELECTOR_BLOCKED.id(),
                 ProblemKind.SELECTOR_FAILING.id());
     }

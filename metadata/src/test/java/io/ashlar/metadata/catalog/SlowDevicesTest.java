@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -79,7 +80,7 @@ class SlowDevicesTest extends CatalogFixture {
                 "its writes take 200 ms, and the median of its class is 1 ms",
                 events().getFirst().text());
         Problem problem = status().problems().getFirst();
-        assertEquals(Problem.SLOW_DEVICE, problem.kind());
+        assertEquals(ProblemKind.SLOW_DEVICE.id(), problem.kind());
         assertTrue(problem.message().contains("'ashlar device drain server-2 /disk/2'"));
     }
 

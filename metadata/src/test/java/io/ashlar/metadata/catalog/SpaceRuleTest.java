@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -130,9 +131,9 @@ class SpaceRuleTest {
         cluster.run(30);
 
         assertEquals(2, onServer3().size());
-        assertEquals(1, problems(Problem.DEGRADED).size());
+        assertEquals(1, problems(ProblemKind.DEGRADED.id()).size());
         assertProblem(
-                Problem.WAITS_FOR_SPACE,
+                ProblemKind.WAITS_FOR_SPACE.id(),
                 "the repair of volume 'db' waits for space: it needs 100MiB on device /disk/0 of server 'server-3', which has 50MiB available");
 
         cluster.foreign.clear();
@@ -183,7 +184,8 @@ class SpaceRuleTest {
         cluster.run(30);
 
         assertEquals(2, onServer3().size());
-        assertProblem(Problem.WAITS_FOR_SPACE, "the repair of volume 'db' waits for space");
+        assertProblem(
+                ProblemKind.WAITS_FOR_SPACE.id(), "the repair of volume 'db' waits for space");
     }
 
     @Test
@@ -192,8 +194,9 @@ class SpaceRuleTest {
         cluster.run(30);
 
         assertEquals(2, onServer3().size());
-        assertEquals(0, problems(Problem.DEGRADED).size());
-        assertProblem(Problem.STUCK, "2 of its mirrors", "it needs 100MiB", "50MiB available");
+        assertEquals(0, problems(ProblemKind.DEGRADED.id()).size());
+        assertProblem(
+                ProblemKind.STUCK.id(), "2 of its mirrors", "it needs 100MiB", "50MiB available");
     }
 
     @Test
@@ -255,7 +258,8 @@ class SpaceRuleTest {
 
         assertEquals(List.of(started.getLast()), onServer3());
         assertEquals(Set.of(device(10), device(20)), cluster.devicesOf(started.getFirst()));
-        assertProblem(Problem.WAITS_FOR_SPACE, "the resync of volume 'db' waits for space");
+        assertProblem(
+                ProblemKind.WAITS_FOR_SPACE.id(), "the resync of volume 'db' waits for space");
 
         cluster.run(30);
         assertEquals(2, onServer3().size());
@@ -291,7 +295,8 @@ class SpaceRuleTest {
         returnWithoutSpace();
 
         assertEquals(List.of(), cluster.row(db.extents().getFirst()).retiring());
-        assertProblem(Problem.WAITS_FOR_SPACE, "the resync of volume 'db' waits for space");
+        assertProblem(
+                ProblemKind.WAITS_FOR_SPACE.id(), "the resync of volume 'db' waits for space");
     }
 
     @Test
@@ -365,7 +370,7 @@ class SpaceRuleTest {
         reportFlattens(flatten(second, 200, false), flatten(first, 200, false));
         assertEquals(Set.of(first.id()), grants(3).flattens().keySet());
         assertProblem(
-                Problem.WAITS_FOR_SPACE,
+                ProblemKind.WAITS_FOR_SPACE.id(),
                 "the flatten of volume 'second' waits for space: it needs 200MiB");
 
         reportFlattens(flatten(second, 200, true), flatten(first, 200, false));

@@ -40,7 +40,7 @@ class SpareCapacityTest {
         cluster.step(Duration.ofMinutes(11).toNanos());
         cluster.run(60);
         return cluster.status().problems().stream()
-                .noneMatch(problem -> problem.kind().equals(Problem.DEGRADED));
+                .noneMatch(problem -> problem.is(ProblemKind.DEGRADED));
     }
 
     @Test

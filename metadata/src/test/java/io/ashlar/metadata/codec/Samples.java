@@ -1005,7 +1005,7 @@ public final class Samples {
                     ServerLoad.NONE);
 
     private static final Problem PROBLEM =
-            new Problem(Problem.UNREACHABLE, "server-2", "nobody reaches server-2");
+            new Problem(ProblemKind.UNREACHABLE.id(), "server-2", "nobody reaches server-2");
 
     private static final NewsRow NEWS =
             new NewsRow(

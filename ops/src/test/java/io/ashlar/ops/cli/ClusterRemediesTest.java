@@ -9,7 +9,6 @@ import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DrillRun;
-import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Remedy;
@@ -57,7 +56,7 @@ class ClusterRemediesTest extends Remedies {
                     ProblemKind.DEVICE_FILLING.id(),
                     "ops/cli/WarningsCliTest#freeingTheAdvisedSpaceEndsTheWarningOfAFillingDevice",
                     // Only the commands that change the metadata group print this kind.
-                    Problem.PEERS,
+                    ProblemKind.PEERS.id(),
                     "metadata/raft/StrengthTest#tellsWhatOneMoreLossWouldDo",
                     ProblemKind.RECEIVER_FAILING.id(),
                     "ops/cli/NotifyCliTest#aReceiverThatFailsIsRepairedAndTested",

@@ -427,7 +427,7 @@ class ExplanationTest {
                 "writes to db wait: too few copies are in sync",
                 overview.troubles().getFirst().findings().getFirst().what());
         assertEquals(
-                List.of(Problem.WRITES_WAIT, Problem.DEGRADED),
+                List.of(ProblemKind.WRITES_WAIT.id(), ProblemKind.DEGRADED.id()),
                 overview.status().problems().stream().map(Problem::kind).toList());
     }
 

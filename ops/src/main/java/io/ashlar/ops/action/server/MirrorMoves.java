@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.server;
 
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -225,8 +226,7 @@ public final class MirrorMoves {
                         ErrorCode.CONFLICT, "server '" + server + "' is no longer being drained");
             }
             for (Problem problem : servers.problems()) {
-                if (problem.kind().equals(Problem.STUCK)
-                        && problem.subject().equals(server.name())) {
+                if (problem.is(ProblemKind.STUCK) && problem.subject().equals(server.name())) {
                     throw new StorageException(ErrorCode.UNPLACEABLE, problem.message());
                 }
             }
