@@ -1,34 +1,11 @@
 package io.ashlar.common.config;
 
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
 /** Writes a user's text as one word of a command that is printed for pasting into a shell. */
 public final class ShellWord {
 
     private static final String PLAIN = "@%+=:,./_-";
 
-    /** Matches a word that {@link #of} has written. */
-    public static final String PATTERN = "(?:\\\\.|\\$'\\\\x\\p{XDigit}{2}'|[^ '\\\\])++";
-
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(.)|\\$'\\\\x(\\p{XDigit}{2})'");
-
     private ShellWord() {}
-
-    /** Returns the text for which {@link #of} has written this word. */
-    public static String parse(String word) {
-        return word.equals(of(""))
-                ? ""
-                : ESCAPE.matcher(word)
-                        .replaceAll(found -> Matcher.quoteReplacement(unescape(found)));
-    }
-
-    private static String unescape(MatchResult escape) {
-        return escape.group(1) != null
-                ? escape.group(1)
-                : Character.toString(Integer.parseInt(escape.group(2), 16));
-    }
 
     /**
      * Escapes each character that a shell would interpret. It uses backslashes, because messages

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.metadata.proto.internal.ProblemMessages;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
@@ -53,6 +55,14 @@ final class HandwrittenConversions {
         if (type == UUID.class) {
             return Optional.of(
                     Conversion.of(UUID.class, Rows.Uuid.class, IdCodec::uuid, IdCodec::uuid));
+        }
+        if (type == Problem.class) {
+            return Optional.of(
+                    Conversion.of(
+                            Problem.class,
+                            ProblemMessages.Problem.class,
+                            ReportCodec::encode,
+                            ReportCodec::decode));
         }
         if (type == Duration.class) {
             return Optional.of(

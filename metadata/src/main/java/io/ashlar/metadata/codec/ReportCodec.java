@@ -2,6 +2,9 @@ package io.ashlar.metadata.codec;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.ashlar.metadata.proto.internal.ProblemMessages;
+import java.util.stream.Stream;
+import io.ashlar.metadata.model.Remedy;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -218,16 +221,31 @@ final class ReportCodec {
         return new VolumeHealth(p.getInSync(), p.getReachable());
     }
 
-    static Requests.Problem encode(Problem problem) {
-        return Requests.Problem.newBuilder()
+    static ProblemMessages.Problem encode(Problem problem) {
+        return ProblemMessages.Problem.newBuilder()
                 .setKind(problem.kind())
                 .setSubject(problem.subject())
                 .setMessage(problem.message())
+                .addAllRemedies(
+                        problem.remedies().stream()
+                                .map(remedy ->
+                                        RecordMapper.encode(
+                                                remedy, ProblemMessages.Problem.Remedy.class))
+                                .toList())
+                .setDetail(problem.detail())
                 .build();
     }
 
-    static Problem decode(Requests.Problem p) {
-        return new Problem(p.getKind(), p.getSubject(), p.getMessage());
+    /** Omits the remedies that only a later version knows. The message still names them. */
+    static Problem decode(ProblemMessages.Problem p) {
+        List<Remedy> remedies =
+                p.getRemediesList().stream()
+                        .filter(remedy ->
+                                Stream.of(Remedy.Action.values())
+                                        .anyMatch(known -> known.name().equals(remedy.getAction())))
+                        .map(remedy -> RecordMapper.decode(remedy, Remedy.class))
+                        .toList();
+        return new Problem(p.getKind(), p.getSubject(), p.getMessage(), remedies, p.getDetail());
     }
 
     private static Requests.MirrorCheck encode(MirrorCheck check) {

@@ -2,7 +2,6 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.ShellWord;
-import io.ashlar.metadata.model.Remedy.Action;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -65,8 +64,8 @@ public record DrillRow(
         String backups = volumeName + " " + StoreReference.options(task.store(), task.keyFile());
         return damage.isEmpty()
                 ? "fix the cause, and run 'ashlar backup drill %s'".formatted(schedule)
-                : "make a new backup with %s, then run 'ashlar backup drill %s', and check the earlier backups with 'ashlar backup verify %s'"
-                        .formatted(Action.RUN_BACKUP.on(schedule), schedule, backups);
+                : "make a new backup with 'ashlar backup run %s', then run 'ashlar backup drill %s', and check the earlier backups with 'ashlar backup verify %s'"
+                        .formatted(schedule, schedule, backups);
     }
 
     /** Returns a copy with this state. */

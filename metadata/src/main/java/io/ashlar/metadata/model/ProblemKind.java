@@ -1,6 +1,5 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.metadata.model.Remedy.Action;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -12,6 +11,7 @@ import java.util.stream.Stream;
 public enum ProblemKind {
     DEGRADED("degraded", Severity.DEGRADED, Subject.VOLUME),
     UNAVAILABLE("unavailable", Severity.STOPPED, Subject.VOLUME),
+    /** Its detail is a clause that names the largest users of the device, if they are known. */
     DEVICE_FULL("device-full", Severity.AT_RISK, Subject.DEVICE),
     DEVICE_HUNG("device-hung", Severity.AT_RISK, Subject.SERVER),
     PARENT_OVERRIDDEN("parent-overridden", Severity.UNKNOWN, Subject.VOLUME),
@@ -19,6 +19,7 @@ public enum ProblemKind {
     PEER_DOWN("peer-down", Severity.DEGRADED, Subject.PEER),
     WRITES_WAIT("writes-wait", Severity.STOPPED, Subject.VOLUME),
     UNREACHABLE("unreachable", Severity.DEGRADED, Subject.SERVER),
+    /** Its detail is the id of the device, if no other device can take its mirrors. */
     SLOW_DEVICE("slow-device", Severity.DEGRADED, Subject.SERVER),
     FAULTY_LINK("faulty-link", Severity.DEGRADED, Subject.SERVER),
     CPU_STARVED("cpu-starved", Severity.DEGRADED, Subject.SERVER),
@@ -33,6 +34,7 @@ public enum ProblemKind {
     BACKUP("backup", Severity.NOTICE, Subject.VOLUME),
     DRILL("drill", Severity.NOTICE, Subject.VOLUME),
     SELECTOR_FAILING("selector-failing", Severity.NOTICE, Subject.SELECTOR),
+    /** Its detail is the purpose of the selector, because two may have the same labels. */
     SELECTOR_BLOCKED("selector-blocked", Severity.NOTICE, Subject.SELECTOR),
     NO_RUNNER("no-runner", Severity.NOTICE, Subject.NONE),
     DEVICE_STUCK("device-drain-stuck", Severity.NOTICE, Subject.DEVICE),
@@ -125,21 +127,9 @@ public enum ProblemKind {
         return new Problem(id, name, message);
     }
 
-    /**
-     * The action that the console offers with the message. Any other command in a message may be
-     * part of a quoted error, label or path. The message must have no such text after this remedy.
-     */
-    public Optional<Action> remedy() {
-        return switch (this) {
-            case MAINTENANCE, MAINTENANCE_EXPIRED -> Optional.of(Action.EXIT_MAINTENANCE);
-            case NO_SPARE_CAPACITY, DEVICE_FILLING -> Optional.of(Action.SHOW_SPACE);
-            case STUCK -> Optional.of(Action.UNDRAIN_SERVER);
-            case DEVICE_STUCK -> Optional.of(Action.UNDRAIN_DEVICE);
-            case COPY_STALLED -> Optional.of(Action.DRAIN_SERVER);
-            case PARENT_OVERRIDDEN -> Optional.of(Action.FLATTEN);
-            case SPLIT_BRAIN -> Optional.of(Action.REJOIN);
-            default -> Optional.empty();
-        };
+    /** Creates a problem with the remedies that its message quotes. */
+    public Problem of(String name, Advice message) {
+        return new Problem(id, name, message.text(), message.remedies(), "");
     }
 
     /** The stable name in JSON and in metrics. */

@@ -3,20 +3,13 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.config.ShellWord;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * An action against a problem, with its arguments. The command line prints it as a command, and the
  * console shows a button or a link.
- *
- * <p>Released records, older leaders and stored failures have only a message. The quoted command is
- * therefore also how a remedy is transferred: {@link #toString} writes it, and {@link #allIn} reads
- * it. A message that may quote text from elsewhere must first pass {@link #keepOnlyLast}.
  */
 public record Remedy(Action action, List<String> arguments) {
 
@@ -41,15 +34,9 @@ public record Remedy(Action action, List<String> arguments) {
         SHOW_SPACE("df");
 
         private final String command;
-        private final Pattern printed;
 
         Action(String words) {
             command = "'ashlar " + words + "'";
-            printed =
-                    Pattern.compile(
-                            command.replace("NAME", "(\\w[\\w.~-]*)")
-                                    .replace("NUMBER", "(\\d+)")
-                                    .replace("PATH", "(" + ShellWord.PATTERN + ")"));
         }
 
         public Remedy on(Object... arguments) {
@@ -58,7 +45,7 @@ public record Remedy(Action action, List<String> arguments) {
 
         /** The number of its arguments. */
         public int arity() {
-            return printed.matcher("").groupCount();
+            return (int) PARAMETER.matcher(command).results().count();
         }
     }
 
@@ -68,48 +55,6 @@ public record Remedy(Action action, List<String> arguments) {
         if (arguments.size() != action.arity()) {
             throw new IllegalArgumentException(action + " cannot take " + arguments);
         }
-    }
-
-    /** Returns the distinct remedies that a message contains. */
-    public static List<Remedy> allIn(String message) {
-        return Stream.of(Action.values())
-                .flatMap(action ->
-                        action.printed.matcher(message).results().map(found -> read(action, found)))
-                .distinct()
-                .toList();
-    }
-
-    /**
-     * Leaves a message at most one remedy: the last one with this action. All others get double
-     * quotes, so that they are only text.
-     */
-    public static String keepOnlyLast(Optional<Action> own, String message) {
-        int kept =
-                own.stream()
-                        .flatMap(action -> action.printed.matcher(message).results())
-                        .mapToInt(MatchResult::start)
-                        .max()
-                        .orElse(-1);
-        StringBuilder text = new StringBuilder(message);
-        for (Action action : Action.values()) {
-            Matcher found = action.printed.matcher(message);
-            // Commands may overlap, by sharing a quote.
-            for (int from = 0; found.find(from); from = found.start() + 1) {
-                if (found.start() != kept) {
-                    text.setCharAt(found.start(), '"');
-                    text.setCharAt(found.end() - 1, '"');
-                }
-            }
-        }
-        return text.toString();
-    }
-
-    private static Remedy read(Action action, MatchResult found) {
-        return new Remedy(
-                action,
-                IntStream.rangeClosed(1, found.groupCount())
-                        .mapToObj(i -> ShellWord.parse(found.group(i)))
-                        .toList());
     }
 
     /** The command in single quotes, without which it can be pasted into a shell. */

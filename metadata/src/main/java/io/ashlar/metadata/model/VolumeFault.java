@@ -177,45 +177,58 @@ public record VolumeFault(
     }
 
     /** Says what an operator can do, in a clause. */
-    public String remedy(String volume) {
+    public Advice remedy(String volume) {
         String where = serverNames();
         return switch (kind) {
             case NO_MIRROR ->
-                    "bring back %s, or see %s".formatted(where, Action.EXPLAIN.on(volume));
+                    Advice.of("bring back %s, or see %s", where, Action.EXPLAIN.on(volume));
             case POWER_LOSS ->
-                    "bring back %s, or run 'ashlar resume', an override that gives up only unflushed writes"
-                            .formatted(where);
+                    Advice.of(
+                            "bring back %s, or run 'ashlar resume', an override that gives up only unflushed writes",
+                            where);
             case NO_PARENT, PARENT_STALE ->
-                    "bring back %s, or see %s"
-                            .formatted(where, Action.EXPLAIN.on(subject.split("@", 2)[0]));
-            case NO_KEY -> "add the key to the servers' --master-key file, and reload them";
-            case REWRITE -> "see 'ashlar rewrite list'";
-            case NO_SOURCE -> "see 'ashlar source list'";
-            case SOURCE -> "keep the source and a runner available until the copy ends";
+                    Advice.of(
+                            "bring back %s, or see %s",
+                            where, Action.EXPLAIN.on(subject.split("@", 2)[0]));
+            case NO_KEY ->
+                    Advice.of("add the key to the servers' --master-key file, and reload them");
+            case REWRITE -> Advice.of("see 'ashlar rewrite list'");
+            case NO_SOURCE -> Advice.of("see 'ashlar source list'");
+            case SOURCE -> Advice.of("keep the source and a runner available until the copy ends");
             case UNREADABLE_BLOCK ->
-                    "bring back any mirror that is down, or overwrite that data from a backup or a replica";
+                    Advice.of(
+                            "bring back any mirror that is down, or overwrite that data from a backup or a replica");
             case PARENT_DAMAGED ->
-                    "bring back any mirror that is down, or overwrite that data in the clone and run %s"
-                            .formatted(Action.FLATTEN.on(volume));
+                    Advice.of(
+                            "bring back any mirror that is down, or overwrite that data in the clone and run %s",
+                            Action.FLATTEN.on(volume));
             case SNAPSHOT_DAMAGED ->
-                    "bring back any mirror that is down, or delete the damaged snapshots or let them expire";
+                    Advice.of(
+                            "bring back any mirror that is down, or delete the damaged snapshots or let them expire");
             case NO_PRIMARY ->
-                    "run 'ashlar replication promote %s' on the cluster that is to serve it"
-                            .formatted(subject);
-            case REPLICA -> "use one of its snapshots, or promote the group";
-            case DEVICE_FULL, TOO_FEW_COPIES -> "see " + Action.EXPLAIN.on(volume);
+                    Advice.of(
+                            "run 'ashlar replication promote %s' on the cluster that is to serve it",
+                            subject);
+            case REPLICA -> Advice.of("use one of its snapshots, or promote the group");
+            case DEVICE_FULL, TOO_FEW_COPIES -> Advice.of("see %s", Action.EXPLAIN.on(volume));
             case WAITS_FOR_DEVICE, HUNG ->
-                    "check the disk, and stop " + where + " if the disk does not recover";
+                    Advice.of(
+                            "check the disk, and stop " + where + " if the disk does not recover");
             case PARENT_OVERRIDDEN ->
-                    "run %s, which fails if an inherited block is lost"
-                            .formatted(Action.FLATTEN.on(volume));
+                    Advice.of(
+                            "run %s, which fails if an inherited block is lost",
+                            Action.FLATTEN.on(volume));
             case UNREPORTED, WRITES_UNREPORTED ->
-                    "wait a few seconds, and upgrade " + where + " if this lasts";
-            case SUSPECT -> "wait for its resync";
+                    Advice.of("wait a few seconds, and upgrade " + where + " if this lasts");
+            case SUSPECT -> Advice.of("wait for its resync");
             case MIRROR_DAMAGED ->
-                    "wait for their repair from the other mirrors, and check the disk of " + where;
+                    Advice.of(
+                            "wait for their repair from the other mirrors, and check the disk of "
+                                    + where);
             case CUT_OFF ->
-                    "check the --peer address, the firewall and the certificate of " + where;
+                    Advice.of(
+                            "check the --peer address, the firewall and the certificate of "
+                                    + where);
         };
     }
 
@@ -223,7 +236,7 @@ public record VolumeFault(
     public Problem asUnreadable(String volume) {
         return ProblemKind.UNREADABLE.of(
                 volume,
-                "volume '%s' has damaged data: %s; %s".formatted(volume, cause(), remedy(volume)));
+                Advice.of("volume '%s' has damaged data: %s; %s", volume, cause(), remedy(volume)));
     }
 
     private String serverNames() {

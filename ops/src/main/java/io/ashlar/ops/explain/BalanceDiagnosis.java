@@ -1,5 +1,6 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.MirrorMove;
@@ -53,13 +54,13 @@ final class BalanceDiagnosis {
                                 mirrors == 0 && cluster.online(device.id())
                                         ? DeviceAdvice.drained(
                                                 device.server(), device.id(), cluster)
-                                        : ""));
+                                        : Advice.NONE));
             }
         }
         balance.problems().forEach(problem -> findings.add(ProblemFindings.finding(problem)));
         return findings.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Explanation.of("balancer", findings, ""));
+                : Optional.of(Explanation.of("balancer", findings));
     }
 
     private static String why(MirrorMove.Reason reason) {

@@ -1,5 +1,7 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -135,8 +137,9 @@ final class CauseFindings {
                             "the device " + cluster.path(device) + " of " + server + " has failed",
                             stopped ? waits() : replaced(server),
                             stopped
-                                    ? "Check the log of %s, repair the disk, and restart %s. %s"
-                                            .formatted(server, server, lastResort())
+                                    ? Advice.of(
+                                            "Check the log of %s, repair the disk, and restart %s. %s",
+                                            server, server, lastResort())
                                     : DeviceAdvice.failed(server, device, cluster));
             case Cause.DeviceFull(ServerId server, var device) ->
                     ServerDiagnosis.full(server, device, cluster);
@@ -235,10 +238,10 @@ final class CauseFindings {
                                             where),
                             "--min-copies forbids acknowledging a write on fewer copies",
                             "Reads continue. Writes resume when enough mirrors are in sync.",
-                            "Bring back the missing mirrors, or accept the risk with %s."
-                                    .formatted(
-                                            Action.SET_MIN_COPIES.on(
-                                                    view.volume().name(), condition.usable())));
+                            Advice.of(
+                                    "Bring back the missing mirrors, or accept the risk with %s.",
+                                    Action.SET_MIN_COPIES.on(
+                                            view.volume().name(), condition.usable())));
             case Cause.NoPlace() -> noPlace(extents, where);
         };
     }
@@ -259,8 +262,8 @@ final class CauseFindings {
                                 ? ""
                                 : "The volume continues without this mirror.",
                 impairment.isPresent()
-                        ? ""
-                        : Count.sentence(fault.remedy(VolumeReference.of(view))));
+                        ? Advice.NONE
+                        : fault.remedy(VolumeReference.of(view)).asSentence());
     }
 
     private Finding ofVolume(VolumeFault fault, Urgency urgency) {
@@ -271,7 +274,7 @@ final class CauseFindings {
                 fault.kind() == VolumeFault.Kind.POWER_LOSS
                         ? "The volume waits: writes are never given up automatically."
                         : "",
-                Count.sentence(fault.remedy(VolumeReference.of(view))));
+                fault.remedy(VolumeReference.of(view)).asSentence());
     }
 
     private Finding noPlace(Extents extents, String where) {
@@ -398,7 +401,7 @@ final class CauseFindings {
         if (waitsAfterPowerLoss()) {
             return "After the power loss, the volume needs all its in-sync mirrors.";
         }
-        if (SpaceDiagnosis.of(cluster.problems(), VolumeReference.of(view)).isPresent()
+        if (cluster.problem(ProblemKind.WAITS_FOR_SPACE, VolumeReference.of(view)).isPresent()
                 && !cluster.inMaintenance(gone)) {
             return "The mirror is not rebuilt completely until there is enough free space.";
         }

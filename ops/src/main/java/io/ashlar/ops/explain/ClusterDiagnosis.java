@@ -1,5 +1,6 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -55,27 +56,22 @@ public final class ClusterDiagnosis {
                         all.add(
                                 Explanation.of(
                                         "cluster",
-                                        List.of(impact.finding("mirrors cannot be placed")),
-                                        "")));
+                                        List.of(impact.finding("mirrors cannot be placed")))));
         diagnosis.causes.forEach((cause, impact) -> {
             if (cause instanceof Cause.Locked(MasterId master)) {
                 String headline = "no server has master key '" + master.name() + "'";
-                all.add(Explanation.of("cluster", List.of(impact.finding(headline)), ""));
+                all.add(Explanation.of("cluster", List.of(impact.finding(headline))));
             } else if (cause instanceof Cause.OfVolume(var kind, var servers, String subject)) {
                 all.add(
                         Explanation.of(
                                 "cluster",
-                                List.of(impact.finding(headline(kind, servers, subject))),
-                                ""));
+                                List.of(impact.finding(headline(kind, servers, subject)))));
             }
         });
         Optional.ofNullable(diagnosis.causes.get(new Cause.TooFewCopies()))
                 .ifPresent(impact ->
-                        all.add(Explanation.of("cluster", List.of(impact.waitingWrites()), "")));
-        SpaceDiagnosis.of(cluster.problems()).ifPresent(all::add);
-        ProblemFindings.ofCluster(cluster.problems()).ifPresent(all::add);
-        BackupDiagnosis.of(cluster.problems()).ifPresent(all::add);
-        all.addAll(RewriteDiagnosis.ofCluster(cluster.problems()));
+                        all.add(Explanation.of("cluster", List.of(impact.waitingWrites()))));
+        all.addAll(ProblemFindings.ofCluster(cluster.problems()));
         all.sort(Comparator.comparing(Explanation::urgency));
         return List.copyOf(all);
     }
@@ -112,7 +108,7 @@ public final class ClusterDiagnosis {
         ServerDiagnosis.own(server, cluster, causes.keySet()).forEach(findings::add);
         return findings.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Explanation.of("server " + server, findings, ""));
+                : Optional.of(Explanation.of("server " + server, findings));
     }
 
     /** Reports the combined progress if several volumes are resyncing. */
@@ -121,13 +117,13 @@ public final class ClusterDiagnosis {
         return volumes.size() == 1
                 ? finding
                 : new Finding(
-                        finding.urgency(),
-                        finding.what(),
-                        finding.why(),
-                        "Its mirrors are resyncing from the in-sync mirrors."
-                                + Progress.of(cluster.reports(), volumes).sentence(),
-                        finding.todo(),
-                        finding.sinceMillis());
+                                finding.urgency(),
+                                finding.what(),
+                                finding.why(),
+                                "Its mirrors are resyncing from the in-sync mirrors."
+                                        + Progress.of(cluster.reports(), volumes).sentence(),
+                                finding.advice())
+                        .since(finding.sinceMillis());
     }
 
     /** The headline for a cause; empty if the cause does not concern this server. */
@@ -192,15 +188,15 @@ public final class ClusterDiagnosis {
             volumes.forEach((urgency, names) -> phrases.add(phrase(urgency, names)));
             Finding worst = examples.values().iterator().next();
             return new Finding(
-                    worst.urgency(),
-                    headline + ": " + String.join("; ", phrases),
-                    worst.why(),
-                    examples.values().stream()
-                            .map(Finding::doing)
-                            .distinct()
-                            .collect(Collectors.joining(" ")),
-                    todo(worst),
-                    worst.sinceMillis());
+                            worst.urgency(),
+                            headline + ": " + String.join("; ", phrases),
+                            worst.why(),
+                            examples.values().stream()
+                                    .map(Finding::doing)
+                                    .distinct()
+                                    .collect(Collectors.joining(" ")),
+                            todo(worst))
+                    .since(worst.sinceMillis());
         }
 
         Finding waitingWrites() {
@@ -216,10 +212,11 @@ public final class ClusterDiagnosis {
         }
 
         /** The advice for the first volume, which may not fit the others. */
-        private String todo(Finding first) {
+        private Advice todo(Finding first) {
             return remedies.getOrDefault(first.urgency(), Set.of()).size() > 1
-                    ? first.todo() + " Then run this command again for the other volumes."
-                    : first.todo();
+                    ? Advice.of(
+                            "%s Then run this command again for the other volumes.", first.advice())
+                    : first.advice();
         }
 
         private static String phrase(Urgency urgency, List<String> names) {

@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.metadata.model.Remedy;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -41,8 +40,6 @@ public record ClusterTables(
         List<Problem> problems,
         Collection<ServerReport> reports,
         History history) {
-
-    private static final String LARGEST_USERS = "its largest users";
 
     /** Builds the state from the metadata group's answer, without history. */
     public static ClusterTables of(Answer.Servers answer, ClusterSettings settings) {
@@ -75,12 +72,16 @@ public record ClusterTables(
         return new ClusterTables(servers, devices, usage, settings, all, reports, history);
     }
 
-    /** The part of the leader's message for a full device that names what uses its space. */
+    /** The leader's first problem of this kind and subject. */
+    Optional<Problem> problem(ProblemKind kind, String subject) {
+        return problems.stream()
+                .filter(problem -> problem.is(kind) && problem.subject().equals(subject))
+                .findFirst();
+    }
+
+    /** A clause that names what uses the space of a full device. */
     Optional<String> largestUsers(DeviceId device) {
-        return fullProblem(device)
-                .map(Problem::message)
-                .filter(message -> message.contains(LARGEST_USERS))
-                .map(message -> message.substring(message.lastIndexOf(LARGEST_USERS)));
+        return fullProblem(device).map(Problem::detail).filter(users -> !users.isEmpty());
     }
 
     /** Whether the device cannot grow to its size, because its file system is full. */
@@ -90,14 +91,8 @@ public record ClusterTables(
     }
 
     private Optional<Problem> fullProblem(DeviceId device) {
-        return problems.stream()
-                .filter(problem -> problem.is(ProblemKind.DEVICE_FULL))
-                .filter(problem ->
-                        Optional.ofNullable(devices.get(device))
-                                .filter(row ->
-                                        problem.subject().equals(row.server() + ":" + row.path()))
-                                .isPresent())
-                .findFirst();
+        return Optional.ofNullable(devices.get(device))
+                .flatMap(row -> problem(ProblemKind.DEVICE_FULL, row.server() + ":" + row.path()));
     }
 
     /** A copy in which the given server is down. */
@@ -153,17 +148,12 @@ public record ClusterTables(
                 || impairment(at.server()).isPresent();
     }
 
-    /** Whether the leader warns of this slow device without advising its drain. */
-    boolean cannotDrain(ServerId server, DeviceId device) {
-        List<Problem> warnings =
-                problems.stream()
-                        .filter(problem -> problem.is(ProblemKind.SLOW_DEVICE))
-                        .filter(problem -> problem.subject().equals(server.name()))
-                        .toList();
-        Remedy drain = Remedy.Action.DRAIN_DEVICE.on(server, path(device));
-        return !warnings.isEmpty()
-                && warnings.stream()
-                        .noneMatch(warning -> Remedy.allIn(warning.message()).contains(drain));
+    /** Whether the leader has found that no other device can take the mirrors of this slow one. */
+    boolean cannotDrain(DeviceId device) {
+        return problems.stream()
+                .anyMatch(problem ->
+                        problem.is(ProblemKind.SLOW_DEVICE)
+                                && problem.detail().equals(device.toString()));
     }
 
     /** Whether writes to a device fail for lack of space, or soon will. */

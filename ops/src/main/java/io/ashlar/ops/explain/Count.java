@@ -59,9 +59,4 @@ final class Count {
                 ? of(seconds / 60, "minute")
                 : of(seconds, "second");
     }
-
-    /** Turns a clause into a sentence. */
-    static String sentence(String clause) {
-        return Character.toUpperCase(clause.charAt(0)) + clause.substring(1) + ".";
-    }
 }

@@ -9,20 +9,21 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes the findings on a volume's lost blocks and on its replication group. */
+/** Writes the findings on a volume's lost blocks, rewrite, source and replication group. */
 final class DataDiagnosis {
 
     private DataDiagnosis() {}
 
     /** Uses the condition, because the leader's problems name only the first volumes. */
-    static List<Finding> of(String volume, VolumeCondition condition) {
+    static List<Finding> of(String volume, VolumeCondition condition, ClusterTables cluster) {
         boolean replica = condition.fault(VolumeFault.Kind.REPLICA).isPresent();
         return condition.faults().stream()
-                .flatMap(fault -> findings(volume, fault, replica).stream())
+                .flatMap(fault -> findings(volume, fault, replica, cluster).stream())
                 .toList();
     }
 
-    private static List<Finding> findings(String volume, VolumeFault fault, boolean replica) {
+    private static List<Finding> findings(
+            String volume, VolumeFault fault, boolean replica, ClusterTables cluster) {
         if (fault.kind() == VolumeFault.Kind.UNREADABLE_BLOCK && replica) {
             return List.of(
                     new Finding(
@@ -39,6 +40,16 @@ final class DataDiagnosis {
                     fault.subject().isEmpty()
                             ? List.of()
                             : ProblemFindings.ofVolume(List.of(fault.asUnreadable(volume)), volume);
+            case REWRITE ->
+                    List.of(
+                            cluster.problem(ProblemKind.REWRITE_INTERRUPTED, volume).isPresent()
+                                    ? ProblemFindings.interrupted(volume, "its " + fault.subject())
+                                    : new Finding(
+                                            Urgency.NOTICE,
+                                            "it is being rewritten, and cannot be attached",
+                                            "its " + fault.subject() + " is running",
+                                            "It can be used when that has ended.",
+                                            ""));
             case NO_PRIMARY ->
                     List.of(
                             new Finding(
@@ -46,7 +57,7 @@ final class DataDiagnosis {
                                     "clients are refused on both clusters",
                                     fault.cause(),
                                     "",
-                                    Count.sentence(fault.remedy(volume))));
+                                    fault.remedy(volume).asSentence()));
             case REPLICA ->
                     List.of(
                             new Finding(
@@ -62,7 +73,7 @@ final class DataDiagnosis {
                                     "it is still copying its data",
                                     fault.cause(),
                                     "It can have no snapshot or backup until then.",
-                                    Count.sentence(fault.remedy(volume))));
+                                    fault.remedy(volume).asSentence()));
             default -> List.of();
         };
     }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Remedy;
@@ -13,35 +14,39 @@ final class DeviceAdvice {
     private DeviceAdvice() {}
 
     /** For a failed device that still has mirrors. */
-    static String failed(ServerId server, DeviceId device, ClusterTables cluster) {
+    static Advice failed(ServerId server, DeviceId device, ClusterTables cluster) {
         if (!cluster.isReplaced(device)) {
-            return "Check the log of %s, repair or replace the disk, and restart %s."
-                    .formatted(server, server);
+            return Advice.of(
+                    "Check the log of %s, repair or replace the disk, and restart %s.",
+                    server, server);
         }
         return cluster.draining(device)
-                ? ""
-                : "The disk has already been replaced. To rebuild its mirrors now, run %s."
-                        .formatted(remedy(Action.DRAIN_DEVICE, server, device, cluster));
+                ? Advice.NONE
+                : Advice.of(
+                        "The disk has already been replaced. To rebuild its mirrors now, run %s.",
+                        remedy(Action.DRAIN_DEVICE, server, device, cluster));
     }
 
-    static String slow(ServerId server, DeviceId device, ClusterTables cluster) {
+    static Advice slow(ServerId server, DeviceId device, ClusterTables cluster) {
         if (cluster.draining(device)) {
-            return "When it is empty, replace its disk, and restart %s.".formatted(server);
+            return Advice.of("When it is empty, replace its disk, and restart %s.", server);
         }
-        return cluster.cannotDrain(server, device)
-                ? "Check its disk. No other device can take its mirrors: to move them away, first add a device to %s."
-                        .formatted(server)
-                : "Check its disk. To move its mirrors away, run %s."
-                        .formatted(remedy(Action.DRAIN_DEVICE, server, device, cluster));
+        return cluster.cannotDrain(device)
+                ? Advice.of(
+                        "Check its disk. No other device can take its mirrors: to move them away, first add a device to %s.",
+                        server)
+                : Advice.of(
+                        "Check its disk. To move its mirrors away, run %s.",
+                        remedy(Action.DRAIN_DEVICE, server, device, cluster));
     }
 
     /** For a working device whose drain has ended. */
-    static String drained(ServerId server, DeviceId device, ClusterTables cluster) {
-        return "Restart %s without it, and run %s. To keep it, run %s."
-                .formatted(
-                        server,
-                        remedy(Action.REMOVE_DEVICE, server, device, cluster),
-                        remedy(Action.UNDRAIN_DEVICE, server, device, cluster));
+    static Advice drained(ServerId server, DeviceId device, ClusterTables cluster) {
+        return Advice.of(
+                "Restart %s without it, and run %s. To keep it, run %s.",
+                server,
+                remedy(Action.REMOVE_DEVICE, server, device, cluster),
+                remedy(Action.UNDRAIN_DEVICE, server, device, cluster));
     }
 
     /** Names the device by its id if another device has the same path. */

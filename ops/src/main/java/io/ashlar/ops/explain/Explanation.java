@@ -13,6 +13,10 @@ import java.util.List;
  */
 public record Explanation(String subject, Urgency urgency, List<Finding> findings, String outlook) {
 
+    static Explanation of(String subject, List<Finding> findings) {
+        return of(subject, findings, "");
+    }
+
     /** Sorts the findings, and takes the urgency from the worst. */
     static Explanation of(String subject, List<Finding> findings, String outlook) {
         List<Finding> sorted =

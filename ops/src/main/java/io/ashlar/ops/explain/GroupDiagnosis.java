@@ -82,8 +82,7 @@ public final class GroupDiagnosis {
                                     "the metadata group has not answered, so the state of the cluster is unknown",
                                     failure,
                                     "Volumes with healthy mirrors keep serving I/O.",
-                                    "Try again. If this lasts, check the load, the network and the certificates of this machine and of the metadata peers, and start any peer that is down.")),
-                    "");
+                                    "Try again. If this lasts, check the load, the network and the certificates of this machine and of the metadata peers, and start any peer that is down.")));
         }
         return Explanation.of(
                 "metadata group",
@@ -93,8 +92,7 @@ public final class GroupDiagnosis {
                                 "metadata changes and failovers are not possible",
                                 failure,
                                 "Volumes with healthy mirrors keep serving I/O.",
-                                "Start the metadata peers that are down: the group needs a majority. If a majority is permanently lost, see 'ashlar metadata override --help'.")),
-                "");
+                                "Start the metadata peers that are down: the group needs a majority. If a majority is permanently lost, see 'ashlar metadata override --help'.")));
     }
 
     private static String says(PeerState peer) {

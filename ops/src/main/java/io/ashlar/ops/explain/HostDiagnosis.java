@@ -1,5 +1,6 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.ProblemKind;
@@ -46,7 +47,7 @@ final class HostDiagnosis {
                                 .formatted(host.host(), live, host.wanted(), host.name()),
                         "it is not connected to " + servers(missing),
                         "Maintenance mode and drains refuse to take its last path.",
-                        Count.sentence(advice)));
+                        Advice.of(advice).asSentence()));
     }
 
     private static Optional<Finding> unauthenticated(HostPaths host) {
@@ -59,7 +60,7 @@ final class HostDiagnosis {
                                         .formatted(host.host(), host.name()),
                                 "it had connected before its secret was added on " + servers(paths),
                                 "A controller without the secret works until it reconnects, and is removed then.",
-                                Count.sentence(HostPaths.authenticationAdvice())));
+                                Advice.of(HostPaths.authenticationAdvice()).asSentence()));
     }
 
     private static String servers(List<PathCondition> paths) {

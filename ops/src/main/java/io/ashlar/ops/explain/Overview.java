@@ -146,7 +146,7 @@ public record Overview(
                         "the metadata leader has no report: the server has just started, or the leader is new",
                         "A server reports with each heartbeat. One that sends none is soon shown as down.",
                         "");
-        return Optional.of(Explanation.of("cluster", List.of(finding), ""));
+        return Optional.of(Explanation.of("cluster", List.of(finding)));
     }
 
     private static Stream<VolumeId> unavailable(Answer.Volumes volumes) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -158,8 +159,9 @@ public final class ServerDiagnosis {
                         "it is down and holds no mirrors",
                         why,
                         "No volume is affected.",
-                        "Restart %s. If it will not return, run %s."
-                                .formatted(server, Action.REMOVE_SERVER.on(server)))
+                        Advice.of(
+                                "Restart %s. If it will not return, run %s.",
+                                server, Action.REMOVE_SERVER.on(server)))
                 : new Finding(
                         Urgency.DEGRADED,
                         Count.of(mirrors, "mirror") + " on it cannot be reached",
@@ -176,17 +178,14 @@ public final class ServerDiagnosis {
      * is down.
      */
     static Finding withKnownCause(Finding down, ServerId server, ClusterTables cluster) {
-        return cluster.problems().stream()
-                .filter(problem -> problem.is(ProblemKind.CERTIFICATE_EXPIRED))
-                .filter(problem -> problem.subject().equals(server.name()))
-                .findAny()
+        return cluster.problem(ProblemKind.CERTIFICATE_EXPIRED, server.name())
                 .map(problem ->
                         new Finding(
                                 down.urgency(),
                                 down.what(),
                                 problem.message(),
                                 down.doing(),
-                                ("Replace the certificate first. " + down.todo()).strip()))
+                                Advice.of("Replace the certificate first. %s", down.advice())))
                 .or(() ->
                         cluster.impairment(server)
                                 .map(cause ->
@@ -206,7 +205,7 @@ public final class ServerDiagnosis {
                 what,
                 server + " is in maintenance mode",
                 "Its mirrors are not rebuilt elsewhere. They catch up when it returns.",
-                "Start %s, and run %s.".formatted(server, Action.EXIT_MAINTENANCE.on(server)));
+                Advice.of("Start %s, and run %s.", server, Action.EXIT_MAINTENANCE.on(server)));
     }
 
     private Finding drained(long mirrors) {
@@ -218,12 +217,12 @@ public final class ServerDiagnosis {
                         ? "It is empty and may be stopped."
                         : "Its mirrors and leases are moving to other servers.",
                 mirrors == 0
-                        ? "Stop %s, and run %s. To keep it, run %s."
-                                .formatted(
-                                        server,
-                                        Action.REMOVE_SERVER.on(server),
-                                        Action.UNDRAIN_SERVER.on(server))
-                        : "");
+                        ? Advice.of(
+                                "Stop %s, and run %s. To keep it, run %s.",
+                                server,
+                                Action.REMOVE_SERVER.on(server),
+                                Action.UNDRAIN_SERVER.on(server))
+                        : Advice.NONE);
     }
 
     private String after() {
@@ -250,10 +249,10 @@ public final class ServerDiagnosis {
                                 + Count.of(mirrors, "mirror")
                                 + " will be rebuilt on other devices that have space.",
                 mirrors == 0
-                        ? "Run %s to remove it from the cluster."
-                                .formatted(
-                                        DeviceAdvice.remedy(
-                                                Action.REMOVE_DEVICE, server, device.id(), cluster))
+                        ? Advice.of(
+                                "Run %s to remove it from the cluster.",
+                                DeviceAdvice.remedy(
+                                        Action.REMOVE_DEVICE, server, device.id(), cluster))
                         : DeviceAdvice.failed(server, device.id(), cluster));
     }
 

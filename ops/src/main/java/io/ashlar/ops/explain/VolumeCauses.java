@@ -102,8 +102,10 @@ final class VolumeCauses {
                     SUSPECT,
                     CUT_OFF,
                     HUNG -> {} // by extent
-            case REWRITE, UNREADABLE_BLOCK, WRITES_UNREPORTED -> {} // by problem, or in the outlook
-            case NO_PRIMARY,
+            case WRITES_UNREPORTED -> {} // in the outlook
+            case REWRITE,
+                    UNREADABLE_BLOCK,
+                    NO_PRIMARY,
                     REPLICA,
                     PARENT_DAMAGED,
                     SNAPSHOT_DAMAGED,

@@ -77,15 +77,14 @@ public final class VolumeDiagnosis {
                 new ArrayList<>(new CauseFindings(view, condition, cluster).merged());
         Stream.concat(
                         ProblemFindings.ofVolume(cluster.problems(), name).stream(),
-                        DataDiagnosis.of(name, condition).stream())
+                        DataDiagnosis.of(name, condition, cluster).stream())
                 .distinct()
                 .forEach(findings::add);
-        SpaceDiagnosis.of(cluster.problems(), name).ifPresent(findings::add);
-        findings.addAll(BackupDiagnosis.of(cluster.problems(), name));
+
         nvme.finding().ifPresent(findings::add);
         HostDiagnosis hosts = new HostDiagnosis(paths);
         findings.addAll(hosts.findings());
-        RewriteDiagnosis.of(view.volume(), cluster.problems()).ifPresent(findings::add);
+
         String outlook = Outlook.of(condition, view.volume().policy());
         return Explanation.of(
                 "volume " + name,

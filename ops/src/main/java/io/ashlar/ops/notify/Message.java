@@ -1,5 +1,6 @@
 package io.ashlar.ops.notify;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.ashlar.common.config.Printable;
 import io.ashlar.metadata.model.Delivery;
 import io.ashlar.metadata.model.Problem;
@@ -25,9 +26,9 @@ record Message(
         String severity,
         String title,
         String text,
-        List<Problem> began,
+        @JsonIgnoreProperties({"remedies", "detail"}) List<Problem> began,
         List<Delivery.Announced> ended,
-        List<Problem> open) {
+        @JsonIgnoreProperties({"remedies", "detail"}) List<Problem> open) {
 
     /** The most lines of each list in the text. */
     private static final int MAX_LINES = 20;

@@ -146,13 +146,12 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
         return Warning.of(
                 problems.stream()
                         .filter(problem ->
-                                status.blocked() > 0
-                                        && problem.is(ProblemKind.SELECTOR_BLOCKED)
-                                        && problem.message()
-                                                .contains(
-                                                        " "
-                                                                + status.row().settings().purpose()
-                                                                + " "))
+                                status.blocked() > 0 && problem.is(ProblemKind.SELECTOR_BLOCKED))
+                        // A leader of 0.3.0 sends no detail.
+                        .filter(problem ->
+                                problem.detail().isEmpty()
+                                        || problem.detail()
+                                                .equals(status.row().settings().purpose()))
                         .filter(problem -> problem.subject().equals(labels))
                         .toList());
     }

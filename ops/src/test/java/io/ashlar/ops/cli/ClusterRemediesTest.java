@@ -88,11 +88,13 @@ class ClusterRemediesTest extends Remedies {
         for (Remedy.Action action : Remedy.Action.values()) {
             Remedy remedy = new Remedy(action, List.of("a.b-c", "2").subList(0, action.arity()));
             assertComplete(remedy.toString().replaceAll("'(ashlar )?", ""));
-            assertEquals(List.of(remedy), Remedy.allIn("run " + remedy + ", and again " + remedy));
+
             assertContains(controls, " " + action + ": ");
         }
         Remedy escaped = Remedy.Action.DRAIN_DEVICE.on("NAME", "/a b/$1\\\n'ashlar df'");
-        assertEquals(List.of(escaped), Remedy.allIn(escaped.toString()));
+        assertEquals(
+                "'ashlar device drain NAME /a\\ b/\\$1\\\\$'\\x0a'\\'ashlar\\ df\\''",
+                escaped.toString());
     }
 
     @Test

@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.stream.Collectors;
+import java.util.Collections;
+import io.ashlar.ops.explain.Overview;
+import io.ashlar.metadata.model.Remedy;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ProblemKind;
@@ -67,6 +72,7 @@ abstract class Remedies extends OnFakeSite {
                         site.catalog.tables().volumes().rows().stream().map(VolumeRow::id).toList())
                 .values()
                 .forEach(condition -> condition.faults().forEach(fault -> seen.add(fault.kind())));
+        assertAdviceHasItsRemedies();
         String printed = ashlar(line);
         COMMAND.matcher(printed).results().forEach(command -> assertComplete(command.group(1)));
         return new Advice(
@@ -77,6 +83,32 @@ abstract class Remedies extends OnFakeSite {
                         .findFirst()
                         .orElseThrow(
                                 () -> new AssertionError("no '" + phrase + "' in:\n" + printed)));
+    }
+
+    /** Each command for which the console has a control is also a value, and the reverse. */
+    private void assertAdviceHasItsRemedies() {
+        Overview.ask(site, List::of).troubles().stream()
+                .flatMap(explanation -> explanation.findings().stream())
+                .forEach(finding -> {
+                    String text = finding.why().isEmpty() ? finding.what() : finding.todo();
+                    assertEquals(
+                            COMMAND.matcher(text)
+                                    .results()
+                                    .filter(command -> isAction(command.group(1)))
+                                    .map(MatchResult::group)
+                                    .collect(Collectors.toSet()),
+                            finding.remedies().stream()
+                                    .map(Remedy::toString)
+                                    .collect(Collectors.toSet()),
+                            text);
+                });
+    }
+
+    private static boolean isAction(String command) {
+        return Stream.of(Remedy.Action.values())
+                .map(action -> new Remedy(action, Collections.nCopies(action.arity(), "X")))
+                .map(remedy -> remedy.toString().replace("X", "(?:\\\\.|\\S)+"))
+                .anyMatch(("'ashlar " + command + "'")::matches);
     }
 
     void assertComplete(String command) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
@@ -113,7 +114,7 @@ class ExplanationTest {
                 findingsWith(
                         new Problem(
                                 "later-kind", "server-1", "run 'ashlar server drain server-1'"));
-        String shown = "run \"ashlar server drain server-1\"";
+        String shown = "run 'ashlar server drain server-1'";
         assertEquals(List.of(new Finding(Urgency.NOTICE, shown, "", "", "")), findings);
         assertEquals(List.of(), findings.getFirst().remedies());
     }
@@ -125,13 +126,17 @@ class ExplanationTest {
                         .map(action -> remedy(action, "7"))
                         .toList()
                         .toString();
+        Remedy own = remedy(Remedy.Action.FLATTEN, "1");
         for (ProblemKind kind : ProblemKind.values()) {
-            List<Remedy> own = kind.remedy().map(action -> remedy(action, "1")).stream().toList();
-            List<List<Remedy>> expected = remedies(kind.of("server-1", "run " + own));
+            List<List<Remedy>> expected = remedies(kind.of("server-1", Advice.of("run %s", own)));
             assertEquals(
-                    expected, remedies(kind.of("server-1", error + ": run " + own)), kind.id());
-            assertTrue(own.isEmpty() || expected.stream().allMatch(own::equals), kind.id());
+                    expected,
+                    remedies(kind.of("server-1", Advice.of("%s: run %s", error, own))),
+                    kind.id());
         }
+        assertEquals(
+                List.of(List.of(own)),
+                remedies(ProblemKind.STUCK.of("server-1", Advice.of("%s: run %s", error, own))));
     }
 
     private static Remedy remedy(Remedy.Action action, String argument) {

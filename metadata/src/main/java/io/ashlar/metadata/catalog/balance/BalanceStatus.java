@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.balance;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -109,12 +110,12 @@ public final class BalanceStatus {
                 problems.add(
                         ProblemKind.DEVICE_STUCK.of(
                                 device.toString(),
-                                "device %s cannot be drained completely: %s; add a device, or keep this one with %s"
-                                        .formatted(
-                                                device,
-                                                refusal.answer().message(),
-                                                Action.UNDRAIN_DEVICE.on(
-                                                        device.row.server(), device.row.path()))));
+                                Advice.of(
+                                        "device %s cannot be drained completely: %s; add a device, or keep this one with %s",
+                                        device,
+                                        refusal.answer().message(),
+                                        Action.UNDRAIN_DEVICE.on(
+                                                device.row.server(), device.row.path()))));
             }
         }
         return problems;

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -52,11 +53,14 @@ final class FillingDevices {
                 if (space.freeBytes() < FULL_BYTES || space.freeBytes() >= wanted) {
                     continue;
                 }
-                String remedy =
+                Advice remedy =
                         report.load().demand().fileSystemFull().contains(space.device())
-                                ? "remove other files from its file system, or enlarge that"
-                                : remedy(space, wanted)
-                                        + (problems.size() < MAX_WITH_USERS
+                                ? Advice.of(
+                                        "remove other files from its file system, or enlarge that")
+                                : remedy(
+                                        space,
+                                        wanted,
+                                        problems.size() < MAX_WITH_USERS
                                                 ? "; " + users.apply(space.device())
                                                 : "");
                 tables.devices()
@@ -66,12 +70,12 @@ final class FillingDevices {
                                 problems.add(
                                         ProblemKind.DEVICE_FILLING.of(
                                                 device.server() + ":" + device.path(),
-                                                "device %s of server '%s' %s: %s"
-                                                        .formatted(
-                                                                device.path(),
-                                                                device.server(),
-                                                                state(space, growth),
-                                                                remedy))));
+                                                Advice.of(
+                                                        "device %s of server '%s' %s: %s",
+                                                        device.path(),
+                                                        device.server(),
+                                                        state(space, growth),
+                                                        remedy))));
             }
         }
         problems.sort(Comparator.comparing(Problem::subject));
@@ -94,12 +98,13 @@ final class FillingDevices {
                         new ByteSize(growth.bytesPerDay()));
     }
 
-    private static String remedy(DeviceSpace space, long wanted) {
-        return "add a device, so that the balancer moves mirrors there, or free %s by trimming or purging volumes or deleting snapshots, which %s lists"
-                .formatted(
-                        wanted > space.usableBytes()
-                                ? "space"
-                                : "at least " + new ByteSize(wanted - space.freeBytes()),
-                        Action.SHOW_SPACE.on());
+    private static Advice remedy(DeviceSpace space, long wanted, String users) {
+        return Advice.of(
+                "add a device, so that the balancer moves mirrors there, or free %s by trimming or purging volumes or deleting snapshots, which %s lists%s",
+                wanted > space.usableBytes()
+                        ? "space"
+                        : "at least " + new ByteSize(wanted - space.freeBytes()),
+                Action.SHOW_SPACE.on(),
+                users);
     }
 }

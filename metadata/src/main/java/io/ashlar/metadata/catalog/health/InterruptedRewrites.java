@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Problem;
@@ -25,11 +26,11 @@ final class InterruptedRewrites {
     private static Problem describe(String volume, RewriteRow row) {
         return ProblemKind.REWRITE_INTERRUPTED.of(
                 volume,
-                "volume '%s' cannot be used, because its %s was interrupted: run %s or %s"
-                        .formatted(
-                                volume,
-                                row.source().description(),
-                                Action.FINISH_REWRITE.on(volume),
-                                Action.UNDO_REWRITE.on(volume)));
+                Advice.of(
+                        "volume '%s' cannot be used, because its %s was interrupted: run %s or %s",
+                        volume,
+                        row.source().description(),
+                        Action.FINISH_REWRITE.on(volume),
+                        Action.UNDO_REWRITE.on(volume)));
     }
 }

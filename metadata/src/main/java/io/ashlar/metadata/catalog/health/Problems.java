@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -94,12 +95,14 @@ public final class Problems {
                     return window.expired()
                             ? ProblemKind.MAINTENANCE_EXPIRED.of(
                                     server.id().name(),
-                                    "the maintenance mode of server '%s' expired at %s, so repair is no longer delayed: run %s, or enter it again"
-                                            .formatted(server.id(), until, exit))
+                                    Advice.of(
+                                            "the maintenance mode of server '%s' expired at %s, so repair is no longer delayed: run %s, or enter it again",
+                                            server.id(), until, exit))
                             : ProblemKind.MAINTENANCE.of(
                                     server.id().name(),
-                                    "server '%s' is in maintenance mode until %s: when the work is done, run %s"
-                                            .formatted(server.id(), until, exit));
+                                    Advice.of(
+                                            "server '%s' is in maintenance mode until %s: when the work is done, run %s",
+                                            server.id(), until, exit));
                 });
     }
 
@@ -166,22 +169,30 @@ public final class Problems {
     }
 
     private Problem slow(DeviceRow device) {
-        return ProblemKind.SLOW_DEVICE.of(
-                device.server().name(),
-                "device %s of server '%s' is much slower than the others of its class%s"
-                        .formatted(device.path(), device.server(), adviceForSlow(device)));
-    }
-
-    private String adviceForSlow(DeviceRow device) {
+        ServerId server = device.server();
+        String slow =
+                "device %s of server '%s' is much slower than the others of its class"
+                        .formatted(device.path(), server);
         if (device.draining()) {
-            return ", and is being drained; when it is empty, replace its disk, and restart "
-                    + device.server();
+            return ProblemKind.SLOW_DEVICE.of(
+                    server.name(),
+                    slow
+                            + ", and is being drained; when it is empty, replace its disk, and restart "
+                            + server);
         }
         return canBeDrained(device)
-                ? ": check its disk, or move its mirrors with "
-                        + Action.DRAIN_DEVICE.on(device.server(), device.path())
-                : ", and no other device can take its mirrors: check its disk, or add a device to "
-                        + device.server();
+                ? ProblemKind.SLOW_DEVICE.of(
+                        server.name(),
+                        Advice.of(
+                                "%s: check its disk, or move its mirrors with %s",
+                                slow, Action.DRAIN_DEVICE.on(server, device.path())))
+                : ProblemKind.SLOW_DEVICE
+                        .of(
+                                server.name(),
+                                slow
+                                        + ", and no other device can take its mirrors: check its disk, or add a device to "
+                                        + server)
+                        .withDetail(device.id().toString());
     }
 
     /** Whether other devices can take the first mirrors of this one. */
@@ -318,13 +329,13 @@ public final class Problems {
                                             unplaced.need());
             return ProblemKind.STUCK.of(
                     server.id().name(),
-                    "server '%s' cannot be drained: %s of its mirrors have nowhere to go, because %s; add %s, or keep this one with %s"
-                            .formatted(
-                                    server.id(),
-                                    mirrors,
-                                    why,
-                                    few ? "a server" : "devices",
-                                    Action.UNDRAIN_SERVER.on(server.id())));
+                    Advice.of(
+                            "server '%s' cannot be drained: %s of its mirrors have nowhere to go, because %s; add %s, or keep this one with %s",
+                            server.id(),
+                            mirrors,
+                            why,
+                            few ? "a server" : "devices",
+                            Action.UNDRAIN_SERVER.on(server.id())));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.KeptPoint;
@@ -125,8 +126,9 @@ public final class ReplicationProblems {
     private static Problem split(ReplicationRow row) {
         return ProblemKind.SPLIT_BRAIN.of(
                 row.name(),
-                "replication group '%s' has a split brain, because this cluster and remote '%s' have both been its primary: on the side that gives way, run %s"
-                        .formatted(row.name(), row.remote(), Action.REJOIN.on(row.name())));
+                Advice.of(
+                        "replication group '%s' has a split brain, because this cluster and remote '%s' have both been its primary: on the side that gives way, run %s",
+                        row.name(), row.remote(), Action.REJOIN.on(row.name())));
     }
 
     private static Problem late(TablesView tables, ReplicationRow row, long nowMillis) {

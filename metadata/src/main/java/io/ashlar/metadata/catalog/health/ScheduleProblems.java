@@ -159,14 +159,16 @@ public final class ScheduleProblems {
         List<Problem> problems = new ArrayList<>();
         volumes.forEach((key, names) ->
                 problems.add(
-                        ProblemKind.SELECTOR_BLOCKED.of(
-                                key.selector().text(),
-                                "selector %s cannot schedule %s for %s: %s"
-                                        .formatted(
-                                                key.selector().text(),
-                                                key.selector().settings().purpose(),
-                                                names(names),
-                                                reason(key.state())))));
+                        ProblemKind.SELECTOR_BLOCKED
+                                .of(
+                                        key.selector().text(),
+                                        "selector %s cannot schedule %s for %s: %s"
+                                                .formatted(
+                                                        key.selector().text(),
+                                                        key.selector().settings().purpose(),
+                                                        names(names),
+                                                        reason(key.state())))
+                                .withDetail(key.selector().settings().purpose())));
         return problems;
     }
 

@@ -33,7 +33,7 @@ final class ServerProblems {
                                 : full(
                                         device,
                                         problems.size() < MAX_WITH_USERS
-                                                ? "; " + users.apply(device.id())
+                                                ? users.apply(device.id())
                                                 : ""));
             }
         }
@@ -51,10 +51,15 @@ final class ServerProblems {
     }
 
     private static Problem full(DeviceRow device, String users) {
-        return ProblemKind.DEVICE_FULL.of(
-                device.server() + ":" + device.path(),
-                "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: add a device, trim volumes, delete snapshots, or delete and purge volumes%s"
-                        .formatted(device.path(), device.server(), users));
+        return ProblemKind.DEVICE_FULL
+                .of(
+                        device.server() + ":" + device.path(),
+                        "device %s of server '%s' is full, so writes to the volumes with a mirror on it fail: add a device, trim volumes, delete snapshots, or delete and purge volumes%s"
+                                .formatted(
+                                        device.path(),
+                                        device.server(),
+                                        users.isEmpty() ? "" : "; " + users))
+                .withDetail(users);
     }
 
     private static boolean hasFullFileSystem(Health health, DeviceRow device) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -120,12 +121,12 @@ final class SpareCapacity {
         return example.map(reason ->
                 ProblemKind.NO_SPARE_CAPACITY.of(
                         lost.name(),
-                        "if server '%s' failed, mirrors with about %s of data could not be rebuilt for lack of space, such as %s, or delete volumes or snapshots, which %s lists"
-                                .formatted(
-                                        lost,
-                                        new ByteSize(unplacedBytes),
-                                        reason,
-                                        Action.SHOW_SPACE.on())));
+                        Advice.of(
+                                "if server '%s' failed, mirrors with about %s of data could not be rebuilt for lack of space, such as %s, or delete volumes or snapshots, which %s lists",
+                                lost,
+                                new ByteSize(unplacedBytes),
+                                reason,
+                                Action.SHOW_SPACE.on())));
     }
 
     /** Whether each other device could take all the lost mirrors, so that none need be read. */

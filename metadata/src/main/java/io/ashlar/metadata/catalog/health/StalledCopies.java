@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.metadata.catalog.rules.Availability;
@@ -45,30 +46,30 @@ final class StalledCopies {
     private static Optional<Problem> describe(
             TablesView tables, VolumeRow volume, StalledCopy copy) {
         String name = VolumeNames.of(tables, volume);
-        Optional<String> message =
+        Optional<Advice> message =
                 copy.target().isPresent()
                         ? tables.locations()
                                 .get(copy.target().get())
                                 .flatMap(at -> ofMirror(tables, name, at))
                         : Optional.of(volume)
                                 .filter(_ -> FlattenRule.mustCopy(tables, volume))
-                                .map(_ -> ofFlatten(tables, volume, name));
+                                .map(_ -> Advice.of(ofFlatten(tables, volume, name)));
         return message.map(text -> ProblemKind.COPY_STALLED.of(name, text));
     }
 
-    private static Optional<String> ofMirror(TablesView tables, String volume, LocationRow at) {
+    private static Optional<Advice> ofMirror(TablesView tables, String volume, LocationRow at) {
         ExtentRow row = tables.extents().require(at.extent());
         if (row.inSync().contains(at.mirror()) || row.retiring().contains(at.mirror())) {
             return Optional.empty();
         }
         return Optional.of(
-                "the copy of volume '%s' to device %s of server '%s' has not advanced for %s minutes, and is still retried: check that disk and the server's log, or rebuild its mirrors elsewhere with %s"
-                        .formatted(
-                                volume,
-                                tables.devices().require(at.device()).path(),
-                                at.server(),
-                                StalledCopy.LIMIT.toMinutes(),
-                                Action.DRAIN_SERVER.on(at.server())));
+                Advice.of(
+                        "the copy of volume '%s' to device %s of server '%s' has not advanced for %s minutes, and is still retried: check that disk and the server's log, or rebuild its mirrors elsewhere with %s",
+                        volume,
+                        tables.devices().require(at.device()).path(),
+                        at.server(),
+                        StalledCopy.LIMIT.toMinutes(),
+                        Action.DRAIN_SERVER.on(at.server())));
     }
 
     private static String ofFlatten(TablesView tables, VolumeRow volume, String name) {

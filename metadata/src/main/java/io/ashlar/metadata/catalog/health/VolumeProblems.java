@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Placement;
@@ -37,11 +38,9 @@ final class VolumeProblems {
                 .map(fault ->
                         ProblemKind.UNAVAILABLE.of(
                                 name,
-                                "%s is unavailable: %s; %s"
-                                        .formatted(
-                                                subject(volume, name),
-                                                fault.cause(),
-                                                fault.remedy(name))));
+                                Advice.of(
+                                        "%s is unavailable: %s; %s",
+                                        subject(volume, name), fault.cause(), fault.remedy(name))));
     }
 
     Optional<Problem> parentOverridden(VolumeRow clone) {
@@ -50,23 +49,21 @@ final class VolumeProblems {
                 .map(fault ->
                         ProblemKind.PARENT_OVERRIDDEN.of(
                                 clone.name(),
-                                "reads of volume '%s' may fail: %s; %s"
-                                        .formatted(
-                                                clone.name(),
-                                                fault.cause(),
-                                                fault.remedy(clone.name()))));
+                                Advice.of(
+                                        "reads of volume '%s' may fail: %s; %s",
+                                        clone.name(), fault.cause(), fault.remedy(clone.name()))));
     }
 
     Problem writesWait(VolumeRow volume) {
         int copies = health.of(volume).usable();
         return ProblemKind.WRITES_WAIT.of(
                 volume.name(),
-                "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with %s (command line of 0.4.0 or later)"
-                        .formatted(
-                                volume.name(),
-                                copies,
-                                volume.policy().minCopies(),
-                                Action.SET_MIN_COPIES.on(volume.name(), copies)));
+                Advice.of(
+                        "writes to volume '%s' wait: it has %s of the %s in-sync copies that it requires; bring back its other mirrors, or accept the risk with %s (command line of 0.4.0 or later)",
+                        volume.name(),
+                        copies,
+                        volume.policy().minCopies(),
+                        Action.SET_MIN_COPIES.on(volume.name(), copies)));
     }
 
     Problem degraded(VolumeRow volume) {

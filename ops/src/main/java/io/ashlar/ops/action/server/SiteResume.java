@@ -185,7 +185,8 @@ public final class SiteResume {
                 .findFirst()
                 .ifPresent(fault ->
                         others.add(
-                                new ResumeReport.Other(name, fault.cause(), fault.remedy(name))));
+                                new ResumeReport.Other(
+                                        name, fault.cause(), fault.remedy(name).text())));
     }
 
     /**

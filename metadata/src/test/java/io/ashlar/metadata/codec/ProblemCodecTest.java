@@ -1,0 +1,39 @@
+package io.ashlar.metadata.codec;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.metadata.model.Advice;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Remedy.Action;
+import io.ashlar.metadata.proto.internal.ProblemMessages;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+class ProblemCodecTest {
+
+    private static final Problem PROBLEM =
+            ProblemKind.BACKUP.of("s", Advice.of("%s", Action.SHOW_SPACE.on())).withDetail("d");
+
+    @Test
+    void remediesAndTheDetailFollowTheReleasedFields() {
+        ProblemMessages.Problem encoded = ReportCodec.encode(PROBLEM);
+        assertEquals(
+                "0a066261636b7570"
+                        + "120173"
+                        + "1a0b276173686c617220646627"
+                        + "220c0a0a53484f575f5350414345"
+                        + "2a0164",
+                HexFormat.of().formatHex(encoded.toByteArray()));
+        assertEquals(PROBLEM, ReportCodec.decode(encoded));
+    }
+
+    @Test
+    void aRemedyOfALaterVersionIsOmitted() {
+        ProblemMessages.Problem later =
+                ReportCodec.encode(PROBLEM).toBuilder()
+                        .addRemedies(ProblemMessages.Problem.Remedy.newBuilder().setAction("LATER"))
+                        .build();
+        assertEquals(PROBLEM, ReportCodec.decode(later));
+    }
+}
