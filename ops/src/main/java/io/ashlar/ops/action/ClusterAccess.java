@@ -1,12 +1,10 @@
 package io.ashlar.ops.action;
 
 import io.ashlar.common.config.TlsFiles;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Optional;
 import java.util.function.Function;
@@ -14,13 +12,27 @@ import java.util.function.Supplier;
 
 /**
  * Gives an operation that copies volume data, such as a backup, access to both the metadata group
- * and the storage servers. It must stay in this package, because a frozen method of the CSI driver
- * returns it.
+ * and the storage servers.
  */
 public interface ClusterAccess extends MetadataRequests {
 
-    /** Runs {@code work} with a metadata client, which is valid only until it returns. */
-    <R> R withClient(Function<MetadataClient, R> work);
+    /** Runs {@code work} with this client. */
+    default <R> R withClient(Function<MetadataClient, R> work) {
+        return work.apply(this);
+    }
+
+    @Override
+    default Answer submit(Command command) {
+        return withClient(metadata -> metadata.submit(command));
+    }
+
+    @Override
+    default Answer ask(Query query) {
+        return withClient(metadata -> metadata.ask(query));
+    }
+
+    @Override
+    default void close() {}
 
     /** Returns the certificates for connections to the cluster, if it uses TLS. */
     Optional<TlsFiles> tls();
@@ -30,33 +42,21 @@ public interface ClusterAccess extends MetadataRequests {
      */
     default void checkNotCancelled() {}
 
-    @Override
-    default <A extends Answer> A ask(Query query, Class<A> expected) {
-        return withClient(metadata -> Answers.expect(metadata.ask(query), expected));
-    }
-
-    @Override
-    default <A extends Answer> A submit(Command command, Class<A> expected) {
-        return withClient(metadata -> Answers.expect(metadata.submit(command), expected));
-    }
-
-    /** Reads the cluster's id. */
-    default ClusterId clusterId() {
-        return ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
-    }
-
-    /** Lists all volumes, with their health if {@code health} is set. */
-    default Answer.Volumes volumes(boolean health) {
-        return withClient(metadata -> Answers.volumePages(metadata).all(health));
-    }
-
-    /** Sends all requests through one open client. */
+    /** Adds the certificates to a client, which stays open when the result is closed. */
     static ClusterAccess over(MetadataClient metadata, Supplier<Optional<TlsFiles>> tls) {
         return new ClusterAccess() {
             @Override
-            public <R> R withClient(Function<MetadataClient, R> work) {
-                return work.apply(metadata);
+            public Answer submit(Command command) {
+                return metadata.submit(command);
             }
+
+            @Override
+            public Answer ask(Query query) {
+                return metadata.ask(query);
+            }
+
+            @Override
+            public void close() {}
 
             @Override
             public Optional<TlsFiles> tls() {

@@ -1,9 +1,9 @@
 package io.ashlar.ops.action;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Liveness;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,24 +31,16 @@ public final class Heartbeats implements AutoCloseable {
 
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    public Heartbeats(ClusterAccess cluster, Consumer<MetadataRequests> send) {
+    public Heartbeats(ClusterAccess cluster, Consumer<MetadataClient> send) {
         Thread.startVirtualThread(() -> {
             while (pause()) {
                 try {
-                    cluster.withClient(
-                            metadata -> sendUntilClosed(MetadataRequests.over(metadata), send));
+                    send.accept(cluster);
                 } catch (StorageException e) {
                     LOG.debug("a heartbeat failed", e);
                 }
             }
         });
-    }
-
-    private boolean sendUntilClosed(MetadataRequests metadata, Consumer<MetadataRequests> send) {
-        do {
-            send.accept(metadata);
-        } while (pause());
-        return true;
     }
 
     /** Waits for the next heartbeat, and returns false if there is none. */

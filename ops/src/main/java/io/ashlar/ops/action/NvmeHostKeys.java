@@ -58,14 +58,11 @@ public final class NvmeHostKeys {
     }
 
     public List<HostKeyRow> list() {
-        return cluster.withClient(metadata -> new HostKeyPages(metadata).all()).rows().stream()
-                .filter(this::isVisible)
-                .toList();
+        return new HostKeyPages(cluster).all().rows().stream().filter(this::isVisible).toList();
     }
 
     public Optional<HostKeyRow> find(String host) {
-        return cluster.withClient(metadata -> new HostKeyPages(metadata).find(host))
-                .filter(this::isVisible);
+        return new HostKeyPages(cluster).find(host).filter(this::isVisible);
     }
 
     public HostKeyRow get(String host) {

@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.ops.cluster.Answers;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -99,25 +98,23 @@ public final class Tokens {
                         ? plain
                         : new Command.CreateLimitedToken(plain, storage);
         return new Created(
-                Answers.expect(metadata.submit(create), Answer.Tokens.class).tokens().getFirst(),
-                secret);
+                metadata.submit(create, Answer.Tokens.class).tokens().getFirst(), secret);
     }
 
     /** Lists all tokens, including expired ones. */
     public Answer.Tokens list() {
-        return Answers.expect(metadata.ask(new Query.ListTokens()), Answer.Tokens.class);
+        return metadata.ask(new Query.ListTokens(), Answer.Tokens.class);
     }
 
     /** See {@link Command.RenewToken}. */
     public TokenRow renew(String name, boolean force) {
-        return Answers.expect(
-                        metadata.submit(new Command.RenewToken(name, force)), Answer.Tokens.class)
+        return metadata.submit(new Command.RenewToken(name, force), Answer.Tokens.class)
                 .tokens()
                 .getFirst();
     }
 
     /** Revokes a token. No change is made with it after this returns. */
     public void revoke(String name) {
-        Answers.expect(metadata.submit(new Command.RevokeToken(name)), Answer.Done.class);
+        metadata.submit(new Command.RevokeToken(name), Answer.Done.class);
     }
 }

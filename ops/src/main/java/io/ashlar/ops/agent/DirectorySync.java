@@ -14,7 +14,6 @@ import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.TlsDirectory;
 import io.ashlar.ops.cluster.LazyClient;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -66,7 +65,7 @@ final class DirectorySync implements AutoCloseable {
                                 found.version() >= stored.version()
                                         && found.authority().equals(stored.authority()))
                         .orElseGet(this::restoreTables);
-        directory.update(list, addresses(MetadataRequests.over(metadata), list));
+        directory.update(list, addresses(metadata, list));
     }
 
     /** Asks the other members first, because this one may have missed a removal. */
@@ -76,7 +75,7 @@ final class DirectorySync implements AutoCloseable {
         return Machines.list(metadata);
     }
 
-    private static ClusterAddresses addresses(MetadataRequests cluster, MachineList list) {
+    private static ClusterAddresses addresses(MetadataClient cluster, MachineList list) {
         List<ServerRow> servers =
                 cluster.ask(new Query.ListServers(false), Answer.Servers.class).servers();
         return new ClusterAddresses(

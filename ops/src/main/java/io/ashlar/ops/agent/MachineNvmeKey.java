@@ -86,7 +86,7 @@ public final class MachineNvmeKey {
             return Map.of();
         }
         // This member's list may be outdated, and the key may belong to the caller's successor.
-        if (cluster.withClient(Machines::list)
+        if (Machines.list(cluster)
                 .named(caller.name())
                 .filter(listed -> listed.key().equals(caller.key()))
                 .isEmpty()) {

@@ -20,8 +20,6 @@ import io.ashlar.ops.api.resource.JobRunner;
 import io.ashlar.ops.api.resource.Routes;
 import io.ashlar.ops.api.route.TokenClient;
 import io.ashlar.ops.apiclient.RelayMessages;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.console.ClusterWatch;
 import io.ashlar.ops.console.ConsoleSite;
 import io.ashlar.ops.explain.GroupWatch;
@@ -67,9 +65,7 @@ public final class ApiServer implements AutoCloseable {
         this.jobs = new JobRunner(client, settings);
         TokenCache tokens =
                 new TokenCache(
-                        () ->
-                                Answers.expect(
-                                        client.ask(new Query.ListTokens()), Answer.Tokens.class),
+                        () -> client.ask(new Query.ListTokens(), Answer.Tokens.class),
                         name -> new Tokens(client).renew(name, false),
                         System::nanoTime,
                         Thread::startVirtualThread);
@@ -121,9 +117,7 @@ public final class ApiServer implements AutoCloseable {
                         .abridgingViews();
         MetadataGroup group = new MetadataGroup(peers, tls);
         Supplier<List<PeerState>> probe =
-                () ->
-                        ServerMaintenance.memberStates(
-                                group.survey()::peersWithin, MetadataRequests.over(client));
+                () -> ServerMaintenance.memberStates(group.survey()::peersWithin, client);
         return new ApiServer(
                 listen,
                 certificate,

@@ -25,7 +25,7 @@ public final class Machines {
 
     /** Reads the machines and the join tokens. */
     public static Answer.Machines read(MetadataClient metadata) {
-        return Answers.expect(metadata.ask(new Query.ListMachines()), Answer.Machines.class);
+        return metadata.ask(new Query.ListMachines(), Answer.Machines.class);
     }
 
     /** Reads the list, or throws {@code NOT_FOUND}. */
@@ -64,9 +64,7 @@ public final class Machines {
 
     /** Returns the names of the servers that are alive. */
     public static Set<String> liveServers(MetadataClient metadata) {
-        return Answers.expect(metadata.ask(new Query.ListServers(false)), Answer.Servers.class)
-                .servers()
-                .stream()
+        return metadata.ask(new Query.ListServers(false), Answer.Servers.class).servers().stream()
                 .filter(server -> server.state() == ServerState.ALIVE)
                 .map(server -> server.id().name())
                 .collect(Collectors.toSet());

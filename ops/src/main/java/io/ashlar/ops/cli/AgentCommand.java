@@ -8,7 +8,6 @@ import io.ashlar.ops.agent.MachineNvmeKey;
 import io.ashlar.ops.agent.RemoteUnits;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.setup.JoinCheck;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.systemd.ControlSocket;
@@ -69,11 +68,7 @@ final class AgentCommand implements Runnable {
         agent.routeBeforeJoin(
                 JoinCheck.PATH,
                 (role, fields) ->
-                        JoinCheck.answer(
-                                MetadataRequests.over(agent.metadata()),
-                                agent.self().name(),
-                                role,
-                                fields));
+                        JoinCheck.answer(agent.metadata(), agent.self().name(), role, fields));
         MachineNvmeKey.addTo(agent);
         agent.start(listen);
         Daemon.serve("agent " + agent.self().name(), readyFile, agent);

@@ -3,7 +3,6 @@ package io.ashlar.ops.cli;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.BalanceReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,15 +29,10 @@ final class BalanceCommand implements Runnable {
     @Override
     public void run() {
         BalanceReport report =
-                session.withClient(metadata ->
-                        BalanceReport.of(
-                                Answers.expect(
-                                        metadata.ask(new Query.ShowBalance(dryRun)),
-                                        Answer.Balance.class),
-                                Answers.expect(
-                                        metadata.ask(new Query.ListServers(true)),
-                                        Answer.Servers.class),
-                                dryRun));
+                BalanceReport.of(
+                        session.ask(new Query.ShowBalance(dryRun), Answer.Balance.class),
+                        session.serverDetails(),
+                        dryRun);
         session.print(report);
     }
 }

@@ -17,7 +17,6 @@ import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.setup.PortProbe;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.systemd.Units;
@@ -67,18 +66,16 @@ final class ClusterCommands {
                     Duration timeout) {
         ClusterUnits units = units(timeout);
         Check check = allowNoSpare ? Check.ALLOW_NO_SPARE : Check.SPARE_COPY;
+
         List<Warning> warnings =
-                session.withClient(client -> {
-                    MetadataRequests metadata = MetadataRequests.over(client);
-                    return new RollingRestart(
-                                    units,
-                                    metadata,
-                                    () ->
-                                            ServerMaintenance.memberStates(
-                                                    session.survey()::peersWithin, metadata),
-                                    check)
-                            .run();
-                });
+                new RollingRestart(
+                                units,
+                                session,
+                                () ->
+                                        ServerMaintenance.memberStates(
+                                                session.survey()::peersWithin, session),
+                                check)
+                        .run();
         session.print(new DoneReport("restarted", "the cluster", warnings));
     }
 

@@ -48,10 +48,8 @@ final class ConsoleCommand implements Runnable {
         HostPort address = listen.orElseThrow();
         network.require(address, "the cluster's state");
         GroupWatch peers = new GroupWatch(new MetadataGroup(session.group(), session.tls()));
-        session.withClient(metadata -> {
-            Console console = Console.start(address, new ClusterWatch(metadata, peers::peers));
-            Daemon.serve("console on http://" + console.address() + "/", readyFile, console);
-            return console;
-        });
+
+        Console console = Console.start(address, new ClusterWatch(session, peers::peers));
+        Daemon.serve("console on http://" + console.address() + "/", readyFile, console);
     }
 }

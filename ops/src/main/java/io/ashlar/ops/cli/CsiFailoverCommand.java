@@ -1,10 +1,10 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.failover.Failover;
 import io.ashlar.ops.csi.share.ShareStore;
 import io.ashlar.ops.daemon.Daemon;

@@ -28,7 +28,6 @@ import io.ashlar.ops.cli.image.DeviceReports;
 import io.ashlar.ops.cli.image.MirrorExport;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.daemon.DefaultCapacity;
 import io.ashlar.ops.report.DeviceCapacityReport;
@@ -118,15 +117,13 @@ final class DeviceCommands {
             @Parameters(paramLabel = "SERVER") String server,
             @Parameters(paramLabel = "DEVICE") String device) {
         Wait wait = session.newWait();
-        DoneReport report =
-                session.withClient(metadata -> {
-                    MirrorMoves moves = new MirrorMoves(MetadataRequests.over(metadata));
-                    DeviceId id = moves.drain(server, device, true);
-                    if (wait.enabled()) {
-                        moves.awaitDrained(id, wait);
-                    }
-                    return new DoneReport(wait.enabled() ? "drained" : "draining", device);
-                });
+
+        MirrorMoves moves = new MirrorMoves(session);
+        DeviceId id = moves.drain(server, device, true);
+        if (wait.enabled()) {
+            moves.awaitDrained(id, wait);
+        }
+        DoneReport report = new DoneReport(wait.enabled() ? "drained" : "draining", device);
         session.print(report);
     }
 

@@ -5,7 +5,6 @@ import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.server.PoolCapacity;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.report.Report;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,11 +64,9 @@ final class DfCommand implements Runnable {
     public void run() {
         session.format(json ? OutputFormat.JSON : session.format());
         session.print(
-                session.<Report>withClient(metadata ->
-                        mirrors.isPresent()
-                                ? PoolCapacity.ask(metadata, prefix, mirrors.get(), deviceClass)
-                                : SpaceQueries.page(
-                                        metadata,
-                                        new Query.ShowUsage(prefix, deviceClass, after, limit))));
+                mirrors.isPresent()
+                        ? PoolCapacity.ask(session, prefix, mirrors.get(), deviceClass)
+                        : SpaceQueries.page(
+                                session, new Query.ShowUsage(prefix, deviceClass, after, limit)));
     }
 }

@@ -5,14 +5,12 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.cli.session.GroupProbe;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.doctor.AccessCheck;
 import io.ashlar.ops.doctor.CertificateCheck;
 import io.ashlar.ops.doctor.ClusterCheck;
@@ -89,12 +87,8 @@ final class DoctorCommand implements Callable<Integer> {
                             survey,
                             metadata ->
                                     new State(
-                                            Answers.expect(
-                                                    metadata.ask(new ShowStatus()),
-                                                    Answer.Status.class),
-                                            Answers.expect(
-                                                    metadata.ask(new ListServers(true)),
-                                                    Answer.Servers.class)));
+                                            metadata.ask(new ShowStatus(), Answer.Status.class),
+                                            metadata.serverDetails()));
             var _ =
                     survey.over()
                             .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

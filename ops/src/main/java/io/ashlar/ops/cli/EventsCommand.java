@@ -9,7 +9,6 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.EventHistory;
 import io.ashlar.ops.report.EventsReport;
 import java.util.ArrayList;
@@ -64,23 +63,20 @@ final class EventsCommand implements Runnable {
 
     @Override
     public void run() {
-        session.withClient(metadata -> {
-            List<NewsRow> rows = new ArrayList<>();
-            long next = readNewest(metadata, rows);
-            List<NewsRow> newest = rows.subList(Math.max(0, rows.size() - last), rows.size());
-            if (follow) {
-                follow(metadata, next, newest);
-            } else {
-                session.print(EventsReport.of(newest));
-            }
-            return next;
-        });
+
+        List<NewsRow> rows = new ArrayList<>();
+        long next = readNewest(session, rows);
+        List<NewsRow> newest = rows.subList(Math.max(0, rows.size() - last), rows.size());
+        if (follow) {
+            follow(session, next, newest);
+        } else {
+            session.print(EventsReport.of(newest));
+        }
     }
 
     /** Reads the whole history only if the newest events include too few matching ones. */
     private long readNewest(MetadataClient metadata, List<NewsRow> rows) {
-        long end =
-                Answers.expect(metadata.ask(new Query.ReadNews(-1, 1)), Answer.News.class).next();
+        long end = metadata.ask(new Query.ReadNews(-1, 1), Answer.News.class).next();
         if (end - last > 1) {
             long next = read(metadata, end - last, rows);
             if (rows.size() >= last) {

@@ -12,8 +12,6 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.volume.VolumeLookup;
 import io.ashlar.ops.cli.session.GroupProbe;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.explain.ClusterTables;
 import io.ashlar.ops.explain.GroupDiagnosis;
 import io.ashlar.ops.explain.Overview;
@@ -88,7 +86,7 @@ final class ExplainCommand implements Callable<Integer> {
     /** Explains the volume, server or device with this name, searched in that order. */
     private static ExplainReport explainSubject(
             MetadataClient metadata, ClusterTables cluster, String name) {
-        VolumeLookup lookup = new VolumeLookup(MetadataRequests.over(metadata));
+        VolumeLookup lookup = new VolumeLookup(metadata);
         // A deleted volume's former name does not hide a server or device.
         boolean volumeFirst =
                 server(cluster, name).isEmpty()
@@ -130,7 +128,7 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     private static List<VolumeRow> rows(MetadataClient metadata) {
-        return Answers.volumePages(metadata).withRetained().all(false).volumes();
+        return metadata.volumePages().withRetained().all(false).volumes();
     }
 
     /**

@@ -2,7 +2,6 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.model.HostKeyRow;
-import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.NvmeHostKeys;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
@@ -112,9 +111,6 @@ final class HostKeyCommands {
     }
 
     private void print(Function<NvmeHostKeys, Report> action) {
-        session.print(
-                session.withClient(metadata ->
-                        action.apply(
-                                new NvmeHostKeys(ClusterAccess.over(metadata, session::tls)))));
+        session.print(action.apply(new NvmeHostKeys(session)));
     }
 }

@@ -1,11 +1,11 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.CancelOperation;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.ApiJobsReport;
 import java.util.Optional;
@@ -36,22 +36,16 @@ final class JobCommands {
             @Parameters(paramLabel = "ID", description = "The id that 'job list' shows.") UUID id) {
         session.submit(new CancelOperation(id), Answer.Done.class);
         Wait wait = session.newWait();
-        session.print(
-                session.withClient(client -> {
-                    MetadataRequests metadata = MetadataRequests.over(client);
-                    ApiJobsReport report = read(metadata, Optional.of(id));
-                    while (wait.enabled()
-                            && report.jobs().stream().anyMatch(job -> job.phase().isPresent())) {
-                        wait.pause("the cancellation of job " + id);
-                        report =
-                                Answers.retryWhileUnavailable(
-                                        () -> read(metadata, Optional.of(id)));
-                    }
-                    return report;
-                }));
+
+        ApiJobsReport report = read(session, Optional.of(id));
+        while (wait.enabled() && report.jobs().stream().anyMatch(job -> job.phase().isPresent())) {
+            wait.pause("the cancellation of job " + id);
+            report = Answers.retryWhileUnavailable(() -> read(session, Optional.of(id)));
+        }
+        session.print(report);
     }
 
-    private static ApiJobsReport read(MetadataRequests metadata, Optional<UUID> id) {
+    private static ApiJobsReport read(MetadataClient metadata, Optional<UUID> id) {
         return ApiJobsReport.of(
                 metadata.ask(new Query.ListOperations(id), Answer.Operations.class));
     }

@@ -78,9 +78,8 @@ final class MachineCommands {
         }
         Machine.Role role = host ? Machine.Role.HOST : Machine.Role.MEMBER;
         JoinToken token =
-                session.withClient(metadata ->
-                        Machines.createToken(
-                                metadata, role, volumes == null ? List.of() : volumes, validity));
+                Machines.createToken(
+                        session, role, volumes == null ? List.of() : volumes, validity);
         session.print(
                 new JoinTokensReport.Created(
                         token.id(),
@@ -91,7 +90,7 @@ final class MachineCommands {
 
     @Command(name = "tokens", description = "Lists the join tokens.")
     void tokens() {
-        session.print(JoinTokensReport.of(session.withClient(Machines::read)));
+        session.print(JoinTokensReport.of(Machines.read(session)));
     }
 
     @Command(name = "revoke-token", description = "Revokes a join token that was not used yet.")
@@ -104,10 +103,7 @@ final class MachineCommands {
     @Command(name = "list", description = "Lists the members and hosts.")
     void list() {
         session.print(
-                session.withClient(Machines::read)
-                        .list()
-                        .map(MachinesReport::of)
-                        .orElse(MachinesReport.NONE));
+                Machines.read(session).list().map(MachinesReport::of).orElse(MachinesReport.NONE));
     }
 
     @Command(
@@ -124,7 +120,7 @@ final class MachineCommands {
                             description = VOLUMES)
                     List<String> volumes) {
         var _ = session.submit(new SetHostVolumes(name, volumes), Answer.Done.class);
-        MachineList list = session.withClient(Machines::list);
+        MachineList list = Machines.list(session);
         List<Warning> warnings = announce(list);
         list.named(name).ifPresent(host -> HostRights.endForbiddenPublications(session, host));
         session.print(new DoneReport("changed", name, warnings));
@@ -141,17 +137,15 @@ final class MachineCommands {
                             description =
                                     "Removes a member even if its server is in use, or has the last copy of a volume.")
                     boolean force) {
-        MachineList list = session.withClient(Machines::list);
+        MachineList list = Machines.list(session);
         Optional<MemberRemoval> member =
                 list.named(name)
                         .filter(Machine::isMember)
                         .map(_ -> new MemberRemoval(session, name, force));
         member.ifPresent(MemberRemoval::beforeRevocation);
-        MachineList rest =
-                session.withClient(metadata -> {
-                    Machines.remove(metadata, name);
-                    return list.replacing(name, List.of());
-                });
+
+        Machines.remove(session, name);
+        MachineList rest = list.replacing(name, List.of());
         List<Warning> warnings = new ArrayList<>(announce(rest));
         member.flatMap(MemberRemoval::afterRevocation).ifPresent(warnings::add);
         session.print(new DoneReport("removed", name, warnings));

@@ -2,16 +2,13 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.action.server.ServerMaintenance;
 import io.ashlar.ops.cli.session.GroupProbe;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DoneReport;
-import io.ashlar.ops.report.Report;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -58,19 +55,16 @@ final class MaintenanceCommands {
         Check check = force ? Check.NONE : allowNoSpare ? Check.ALLOW_NO_SPARE : Check.SPARE_COPY;
         GroupProbe probe = GroupProbe.start(session);
         Duration window = Duration.ofSeconds(duration.seconds());
+
+        ServerMaintenance maintenance = maintenance(server, wait);
+        List<PeerState> peers = ServerMaintenance.memberStates(probe::peers, session);
         session.print(
-                probe.<Report>withClient(metadata -> {
-                    ServerMaintenance maintenance = maintenance(metadata, server, wait);
-                    List<PeerState> peers =
-                            ServerMaintenance.memberStates(
-                                    probe::peers, MetadataRequests.over(metadata));
-                    return wait.enabled()
-                            ? maintenance.enter(window, check, peers)
-                            : new DoneReport(
-                                    "entering maintenance",
-                                    server,
-                                    maintenance.enterWithoutWaiting(window, check, peers));
-                }));
+                wait.enabled()
+                        ? maintenance.enter(window, check, peers)
+                        : new DoneReport(
+                                "entering maintenance",
+                                server,
+                                maintenance.enterWithoutWaiting(window, check, peers)));
     }
 
     @LongRunning(
@@ -83,16 +77,12 @@ final class MaintenanceCommands {
                     "Waits for a server to return, ends its maintenance mode, and waits until its mirrors are in sync and its NVMe hosts have reconnected.")
     void exit(@Parameters(paramLabel = "NAME") String server) {
         Wait wait = session.newWait();
-        session.print(
-                session.withClient(metadata -> {
-                    ServerMaintenance maintenance = maintenance(metadata, server, wait);
-                    return wait.enabled() ? maintenance.exit() : maintenance.exitWithoutWaiting();
-                }));
+
+        ServerMaintenance maintenance = maintenance(server, wait);
+        session.print(wait.enabled() ? maintenance.exit() : maintenance.exitWithoutWaiting());
     }
 
-    private static ServerMaintenance maintenance(
-            MetadataClient metadata, String server, Wait wait) {
-        return new ServerMaintenance(
-                MetadataRequests.over(metadata), new ServerId(server), wait.timeout());
+    private ServerMaintenance maintenance(String server, Wait wait) {
+        return new ServerMaintenance(session, new ServerId(server), wait.timeout());
     }
 }

@@ -311,10 +311,8 @@ final class MetadataCommand implements Runnable, CheckedOptions {
                             description =
                                     "The file to write. An existing file is replaced atomically.")
                     Path out) {
-        session.withClient(metadata -> {
-            TableFiles.export(metadata, out);
-            return out;
-        });
+
+        TableFiles.export(session, out);
         session.print(new DoneReport("exported", out.toString()));
     }
 
@@ -415,9 +413,7 @@ final class MetadataCommand implements Runnable, CheckedOptions {
         CheckReport report =
                 tables.map(file -> TableFiles.check(to -> TableText.read(file, to), described))
                         .orElseGet(() ->
-                                session.withClient(metadata ->
-                                        TableFiles.check(
-                                                to -> TableExport.copy(metadata, to), described)));
+                                TableFiles.check(to -> TableExport.copy(session, to), described));
         session.print(report);
         return report.findings().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }

@@ -2,7 +2,6 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.MoveReport;
 import java.util.Optional;
@@ -49,15 +48,13 @@ final class MirrorCommands {
                                     "Moves only the mirror of this extent (default: all extents).")
                     Optional<Integer> extent) {
         Wait wait = session.newWait();
-        int mirrors =
-                session.withClient(metadata -> {
-                    MirrorMoves moves = new MirrorMoves(MetadataRequests.over(metadata));
-                    MirrorMoves.Started started = moves.move(volume, from, to, extent);
-                    if (wait.enabled()) {
-                        moves.awaitMoved(volume, started, wait);
-                    }
-                    return started.sources().size();
-                });
+
+        MirrorMoves moves = new MirrorMoves(session);
+        MirrorMoves.Started started = moves.move(volume, from, to, extent);
+        if (wait.enabled()) {
+            moves.awaitMoved(volume, started, wait);
+        }
+        int mirrors = started.sources().size();
         session.print(new MoveReport(volume, from, to, mirrors, wait.enabled()));
     }
 }

@@ -8,8 +8,6 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,9 +46,8 @@ final class NamesCommand implements Runnable {
                 .daemon()
                 .uncaughtExceptionHandler((_, _) -> names.complete(List.of()))
                 .start(() ->
-                        session.withClient(metadata ->
-                                names.completeOnTimeout(List.of(), seconds, TimeUnit.SECONDS)
-                                        .complete(find(metadata).toList())));
+                        names.completeOnTimeout(List.of(), seconds, TimeUnit.SECONDS)
+                                .complete(find(session).toList()));
         // Opening the client gets as much time again, because a slow machine needs it to load
         // classes.
         names.completeOnTimeout(List.of(), 2 * seconds, TimeUnit.SECONDS).join().stream()
@@ -59,8 +56,8 @@ final class NamesCommand implements Runnable {
     }
 
     private Stream<String> find(MetadataClient client) {
-        MetadataRequests metadata = MetadataRequests.over(client);
-        VolumePages pages = Answers.volumePages(client);
+        MetadataClient metadata = client;
+        VolumePages pages = client.volumePages();
         boolean hasVolume = prefix.contains("@");
         return switch (kind) {
             case VOLUME -> volumes(pages, "");
@@ -91,13 +88,13 @@ final class NamesCommand implements Runnable {
                 page.next().isEmpty() ? Stream.empty() : Stream.of(prefix));
     }
 
-    private static Stream<String> snapshots(MetadataRequests metadata, String start) {
+    private static Stream<String> snapshots(MetadataClient metadata, String start) {
         String volume = start.substring(0, start.indexOf('@'));
         return metadata.volumeOrRetained(volume).namedSnapshots().stream()
                 .map(snapshot -> volume + "@" + snapshot.name());
     }
 
-    private static Stream<String> servers(MetadataRequests metadata) {
+    private static Stream<String> servers(MetadataClient metadata) {
         return metadata.ask(new Query.ListServers(), Answer.Servers.class).servers().stream()
                 .map(server -> server.id().name());
     }

@@ -8,11 +8,9 @@ import io.ashlar.metadata.api.Command.CreateReplication;
 import io.ashlar.metadata.api.Command.DeleteReplication;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.ops.action.Arguments;
-import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.apiclient.RelayClient;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.replication.FailoverWarnings;
 import io.ashlar.ops.replication.ReplicaDrill;
 import io.ashlar.ops.replication.ReplicationGroups;
@@ -151,9 +149,7 @@ final class ReplicationCommands {
     }
 
     private Found await(String name, Predicate<Found> condition) {
-        return session.withClient(metadata ->
-                new ReplicationGroups(MetadataRequests.over(metadata))
-                        .await(name, condition, session.newWait()));
+        return new ReplicationGroups(session).await(name, condition, session.newWait());
     }
 
     @Command(name = "list", description = "Lists the groups with their roles and lag.")
@@ -201,14 +197,7 @@ final class ReplicationCommands {
                             description =
                                     "What to append to the volumes' names (default: ${DEFAULT-VALUE}).")
                     String suffix) {
-        session.print(
-                session.withClient(metadata ->
-                        ReplicaDrill.run(
-                                MetadataRequests.over(metadata),
-                                name,
-                                point,
-                                suffix,
-                                UUID.randomUUID())));
+        session.print(ReplicaDrill.run(session, name, point, suffix, UUID.randomUUID()));
     }
 
     @Command(
@@ -226,11 +215,7 @@ final class ReplicationCommands {
     }
 
     private void changeAll(Site site, Function<SiteRoles, SiteRoles.Outcome> change) {
-        SiteRoles.Outcome outcome =
-                session.withClient(client ->
-                        change.apply(
-                                new SiteRoles(
-                                        ClusterAccess.over(client, session::tls), site.remote)));
+        SiteRoles.Outcome outcome = change.apply(new SiteRoles(session, site.remote));
         session.print(outcome.changed());
         outcome.check();
     }

@@ -61,14 +61,13 @@ final class ResumeCommand implements Callable<Integer> {
                 without.stream()
                         .map(name -> Arguments.checked(() -> new ServerId(name)))
                         .collect(Collectors.toSet());
+
+        SiteResume resume = new SiteResume(session, servers, DoctorCommand::listens);
+        ResumeReport preview = resume.preview();
         ResumeReport report =
-                session.withClient(metadata -> {
-                    SiteResume resume = new SiteResume(metadata, servers, DoctorCommand::listens);
-                    ResumeReport preview = resume.preview();
-                    return !preview.volumes().isEmpty() && (accept || confirmed(preview))
-                            ? resume.run(operator)
-                            : preview;
-                });
+                !preview.volumes().isEmpty() && (accept || confirmed(preview))
+                        ? resume.run(operator)
+                        : preview;
         session.print(report);
         boolean declined = !report.done() && !report.volumes().isEmpty();
         if (declined) {

@@ -18,7 +18,6 @@ import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.RestoreReport;
@@ -52,17 +51,14 @@ final class RewriteCommands {
 
     @Command(name = "list", description = "Lists the rewrites that run or were interrupted.")
     void list() {
+
+        Answer.Rewrites all =
+                session.ask(
+                        new Query.ListRewrites(Optional.empty(), Optional.empty()),
+                        Answer.Rewrites.class);
         session.print(
-                session.withClient(client -> {
-                    MetadataRequests metadata = MetadataRequests.over(client);
-                    Answer.Rewrites all =
-                            metadata.ask(
-                                    new Query.ListRewrites(Optional.empty(), Optional.empty()),
-                                    Answer.Rewrites.class);
-                    return RewritesReport.of(
-                            metadata.names(all.rows().stream().map(RewriteRow::volume).toList()),
-                            all);
-                }));
+                RewritesReport.of(
+                        session.names(all.rows().stream().map(RewriteRow::volume).toList()), all));
     }
 
     @LongRunning(until = "the volume has its new content", local = true)

@@ -1,9 +1,9 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.ops.action.schedule.ScheduleChange;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class ScheduleTarget {
     }
 
     /** Returns the schedules or selectors that exist for the target. */
-    List<ScheduleSettings> current(MetadataRequests cluster) {
+    List<ScheduleSettings> current(MetadataClient cluster) {
         return labels().map(given -> ScheduleChange.ofSelectors(cluster, given))
                 .orElseGet(() -> ScheduleChange.ofVolumes(cluster, volumes));
     }

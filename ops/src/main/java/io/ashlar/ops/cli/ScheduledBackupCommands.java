@@ -48,12 +48,9 @@ final class ScheduledBackupCommands {
             BiFunction<ScheduleSelectors, Map<String, String>, Report> byLabels) {
         Optional<Map<String, String>> labels = target.labels();
         session.print(
-                session.withClient(metadata ->
-                        labels.isPresent()
-                                ? byLabels.apply(
-                                        ScheduleSelectors.ofBackups(metadata), labels.get())
-                                : byVolumes.apply(
-                                        new ScheduledBackups(metadata), target.volumes())));
+                labels.isPresent()
+                        ? byLabels.apply(ScheduleSelectors.ofBackups(session), labels.get())
+                        : byVolumes.apply(new ScheduledBackups(session), target.volumes()));
     }
 
     @Command(
@@ -104,8 +101,7 @@ final class ScheduledBackupCommands {
                             .ofBackups(
                                     target.current(session), task, retention.change(), drillEvery);
             if (settings.backup().orElseThrow().keyFile().isEmpty()
-                    && session.withClient(
-                            metadata -> new ScheduledBackups(metadata).encryptsTo(task.store()))) {
+                    && new ScheduledBackups(session).encryptsTo(task.store())) {
                 warnings.accept(
                         "these backups will NOT be encrypted, although another schedule for this store has a key: was --key forgotten?");
             }
@@ -138,9 +134,7 @@ final class ScheduledBackupCommands {
         @Override
         public void run() {
             session.print(
-                    session.withClient(metadata ->
-                            ScheduleSelectors.ofBackups(metadata)
-                                    .report(LabelArguments.pairs(labels))));
+                    ScheduleSelectors.ofBackups(session).report(LabelArguments.pairs(labels)));
         }
     }
 

@@ -17,7 +17,6 @@ import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DrainServer;
-import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -25,7 +24,6 @@ import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.action.server.ServerRetirement;
 import io.ashlar.ops.cli.config.CheckedOptions;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.DeviceOption;
@@ -445,11 +443,8 @@ final class ServerCommand implements Runnable, CheckedOptions {
         new ServerRetirement(session, new ServerId(server)).drain(force);
         Wait wait = session.newWait();
         if (wait.enabled()) {
-            session.withClient(metadata -> {
-                new MirrorMoves(MetadataRequests.over(metadata))
-                        .awaitDrained(new ServerId(server), wait);
-                return server;
-            });
+
+            new MirrorMoves(session).awaitDrained(new ServerId(server), wait);
         }
         session.print(
                 DoneReport.of(wait.enabled() ? "drained" : "draining", server, stuck(server)));
@@ -473,7 +468,7 @@ final class ServerCommand implements Runnable, CheckedOptions {
     }
 
     private Answer.Servers servers() {
-        return session.ask(new ListServers(true), Answer.Servers.class);
+        return session.serverDetails();
     }
 
     @Command(

@@ -81,7 +81,7 @@ final class SettingsCommand implements Runnable {
         if (copyBudget.isEmpty() && repairAfter.isEmpty() && balancer.isEmpty() && !deletion) {
             session.print(
                     SettingsReport.of(
-                            StatusReport.of(now).with(session.withClient(BalanceSummary::ask)),
+                            StatusReport.of(now).with(BalanceSummary.ask(session)),
                             new RecoverableVolumes(session).settings()));
             return;
         }

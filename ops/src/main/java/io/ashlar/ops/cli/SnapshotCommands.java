@@ -36,7 +36,6 @@ import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.LabelsReport;
@@ -102,11 +101,9 @@ final class SnapshotCommands {
                             description = "NAME must be unique among the volume's snapshots.")
                     List<SnapshotName> names) {
         Wait wait = session.newWait();
-        session.print(
-                session.withClient(metadata -> {
-                    SnapshotCreation creation = new SnapshotCreation(metadata, wait.timeout());
-                    return wait.enabled() ? creation.run(names) : creation.start(names);
-                }));
+
+        SnapshotCreation creation = new SnapshotCreation(session, wait.timeout());
+        session.print(wait.enabled() ? creation.run(names) : creation.start(names));
     }
 
     @Command(name = "list", description = "Lists the snapshots of a volume, or all.")
@@ -128,16 +125,10 @@ final class SnapshotCommands {
                 throw new StorageException(
                         ErrorCode.INVALID, "--deleted cannot be combined with --label");
             }
-            session.print(
-                    session.withClient(
-                            metadata -> labelled(metadata, volume, LabelArguments.pairs(label))));
+            session.print(labelled(session, volume, LabelArguments.pairs(label)));
             return;
         }
-        session.print(
-                session.<Report>withClient(metadata ->
-                        deleted
-                                ? DeletedSnapshots.list(metadata, volume)
-                                : report(metadata, volume)));
+        session.print(deleted ? DeletedSnapshots.list(session, volume) : report(session, volume));
     }
 
     private static Report report(MetadataClient metadata, Optional<String> volume) {
@@ -147,17 +138,14 @@ final class SnapshotCommands {
             return sized(metadata, SnapshotsReport.of(view, Instant.now()), view.snapshots());
         }
         List<SnapshotRow> all =
-                new SnapshotPages(query ->
-                        Answers.expect(metadata.ask(query), Answer.Snapshots.class))
-                        .all();
-        Map<VolumeId, String> names =
-                Answers.volumePages(metadata).withRetained().all(false).names();
+                new SnapshotPages(query -> metadata.ask(query, Answer.Snapshots.class)).all();
+        Map<VolumeId, String> names = metadata.volumePages().withRetained().all(false).names();
         return sized(metadata, SnapshotsReport.of(names, all, Instant.now()), all);
     }
 
     private static Report labelled(
             MetadataClient metadata, Optional<String> volume, Map<String, String> labels) {
-        LabelledSnapshots all = new LabelledSnapshots(MetadataRequests.over(metadata));
+        LabelledSnapshots all = new LabelledSnapshots(metadata);
         Map<VolumeId, String> names = new HashMap<>();
         List<SnapshotRow> rows = new ArrayList<>();
         for (FoundSnapshot found : volume.map(all::ofVolume).orElseGet(() -> all.find("", 0))) {
@@ -228,9 +216,7 @@ final class SnapshotCommands {
             session.print(new SnapshotSchedules(session).set(target.volumes(), settings));
             return;
         }
-        session.print(
-                session.withClient(metadata ->
-                        ScheduleSelectors.ofSnapshots(metadata).set(labels.get(), settings)));
+        session.print(ScheduleSelectors.ofSnapshots(session).set(labels.get(), settings));
     }
 
     @Command(
@@ -244,11 +230,8 @@ final class SnapshotCommands {
                             description = ScheduleTarget.LIST_FILTER)
                     @Nullable List<String> labels) {
         session.print(
-                session.withClient(metadata ->
-                        ScheduleSelectors.ofSnapshots(metadata)
-                                .report(
-                                        LabelArguments.pairs(
-                                                labels == null ? List.of() : labels))));
+                ScheduleSelectors.ofSnapshots(session)
+                        .report(LabelArguments.pairs(labels == null ? List.of() : labels)));
     }
 
     @Command(
@@ -279,16 +262,14 @@ final class SnapshotCommands {
         Optional<Map<String, String>> labels = target.labels();
         if (labels.isPresent()) {
             session.print(
-                    session.withClient(metadata ->
-                            ScheduleSelectors.ofSnapshots(metadata)
-                                    .remove(
-                                            labels.get(),
-                                            settings ->
-                                                    every.stream()
-                                                            .allMatch(
-                                                                    settings.recurrence().every()
-                                                                            ::equals),
-                                            snapshots)));
+                    ScheduleSelectors.ofSnapshots(session)
+                            .remove(
+                                    labels.get(),
+                                    settings ->
+                                            every.stream()
+                                                    .allMatch(
+                                                            settings.recurrence().every()::equals),
+                                    snapshots));
             return;
         }
         new SnapshotSchedules(session).remove(target.volumes(), every, snapshots);
@@ -322,7 +303,7 @@ final class SnapshotCommands {
                 new VolumeCreation(session, settings.given(), Map.of())
                         .createClone(
                                 of, name, size.map(ByteSize::bytes).orElse(0L), parent.policy());
-        session.print(VolumeReport.of(clone, session.withClient(NbdUris::ask)));
+        session.print(VolumeReport.of(clone, NbdUris.ask(session)));
         new Warnings(session, err)
                 .succeededWith(
                         Stream.concat(omissions.stream(), InitialCopies.warning(clone).stream())

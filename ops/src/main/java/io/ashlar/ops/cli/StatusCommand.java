@@ -2,14 +2,11 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.cli.session.GroupProbe;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.replication.ReplicationGroups;
 import io.ashlar.ops.report.ClusterVersions;
@@ -40,15 +37,13 @@ final class StatusCommand implements Runnable {
             Optional<Answer.Balance> balance,
             Optional<ReplicationReport.Summary> replication) {
         static State ask(MetadataClient metadata) {
-            Answer.Status status =
-                    Answers.expect(metadata.ask(new ShowStatus()), Answer.Status.class);
+            Answer.Status status = metadata.ask(new ShowStatus(), Answer.Status.class);
             return new State(
                     status,
                     OutagesReport.ask(metadata, status),
-                    Answers.expect(metadata.ask(new ListServers(true)), Answer.Servers.class),
+                    metadata.serverDetails(),
                     BalanceSummary.ask(metadata),
-                    Rejections.ifSupported(
-                                    new ReplicationGroups(MetadataRequests.over(metadata))::all)
+                    Rejections.ifSupported(new ReplicationGroups(metadata)::all)
                             .flatMap(ReplicationReport.Summary::of));
         }
     }

@@ -129,11 +129,9 @@ final class TokenCommands {
                                 .orElse(TokenRow.DEFAULT_LIFETIME));
         Optional<String> usage = session.tlsDirectory().flatMap(tls -> usage(tls, role));
         Tokens.Created created =
-                session.withClient(metadata ->
-                        snapshotBytes.isPresent()
-                                ? new Tokens(metadata).create(request, storage)
-                                : new Tokens(metadata)
-                                        .createWithDefault(request, storage, warnings));
+                snapshotBytes.isPresent()
+                        ? new Tokens(session).create(request, storage)
+                        : new Tokens(session).createWithDefault(request, storage, warnings);
         if (lifetime.isEmpty() && role != Role.ADMIN && !created.token().renews()) {
             startRenewal(name);
         }
@@ -146,7 +144,7 @@ final class TokenCommands {
     /** A failure is only a warning, because the token exists and its secret must be printed. */
     private void startRenewal(String name) {
         try {
-            var _ = session.withClient(metadata -> new Tokens(metadata).renew(name, true));
+            var _ = new Tokens(session).renew(name, true);
         } catch (StorageException e) {
             warnings.accept(
                     "the token does not renew itself yet (%s): run 'ashlar token renew %s' later"
@@ -177,7 +175,7 @@ final class TokenCommands {
     @Command(name = "list", description = "Lists the tokens, with their quotas and usage.")
     void list(@Option(names = "--json", description = "The same as '-o json'.") boolean json) {
         format(json);
-        session.print(TokensReport.of(session.withClient(metadata -> new Tokens(metadata).list())));
+        session.print(TokensReport.of(new Tokens(session).list()));
     }
 
     @Command(
@@ -185,7 +183,7 @@ final class TokenCommands {
             description =
                     "Makes a token valid for its lifetime again, even an expired one. From now on, its use renews it.")
     void renew(@Parameters(paramLabel = "NAME") String name) {
-        var _ = session.withClient(metadata -> new Tokens(metadata).renew(name, true));
+        var _ = new Tokens(session).renew(name, true);
         session.print(new DoneReport("renewed", name));
     }
 
@@ -196,11 +194,9 @@ final class TokenCommands {
             @Parameters(paramLabel = "NAME") String name,
             @Option(names = "--json", description = "The same as '-o json'.") boolean json) {
         format(json);
-        session.print(
-                session.withClient(metadata -> {
-                    new Tokens(metadata).revoke(name);
-                    return new DoneReport("revoked", name);
-                }));
+
+        new Tokens(session).revoke(name);
+        session.print(new DoneReport("revoked", name));
     }
 
     private void format(boolean json) {

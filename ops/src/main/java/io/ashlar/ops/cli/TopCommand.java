@@ -2,10 +2,8 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.TopReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,15 +37,12 @@ final class TopCommand implements Runnable {
 
     @Override
     public void run() {
-        session.withClient(metadata -> {
-            session.print(!once, () -> report(metadata));
-            return metadata;
-        });
+
+        session.print(!once, () -> report(session));
     }
 
     private static TopReport report(MetadataClient metadata) {
-        Answer.Servers servers =
-                Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
+        Answer.Servers servers = metadata.serverDetails();
         return TopReport.of(servers.reports().values());
     }
 }

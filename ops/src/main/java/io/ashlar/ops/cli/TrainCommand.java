@@ -114,9 +114,7 @@ final class TrainCommand implements Runnable {
      */
     private void handOver(ServerId to) {
         try {
-            session.print(
-                    session.withClient(
-                            metadata -> new VolumeHandover(metadata, VOLUME).run(Optional.of(to))));
+            session.print(new VolumeHandover(session, VOLUME).run(Optional.of(to)));
         } catch (StorageException e) {
             LOG.info("training handover failed: {}", e.getMessage());
         }

@@ -56,8 +56,6 @@ import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Terminal;
 import io.ashlar.ops.cli.session.Warnings;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.explain.Conditions;
@@ -163,7 +161,7 @@ final class VolumeCommands {
     }
 
     private void printNew(VolumeView view, List<String> omissions) {
-        session.print(VolumeReport.of(view, session.withClient(NbdUris::ask)));
+        session.print(VolumeReport.of(view, NbdUris.ask(session)));
         new Warnings(session, progress)
                 .succeededWith(
                         Stream.concat(omissions.stream(), InitialCopies.warning(view).stream())
@@ -188,20 +186,12 @@ final class VolumeCommands {
         VolumePolicy wanted = settings.given().applyTo(parent.policy());
         List<String> omissions = CopyWarnings.ofClone(session, parent, name);
         VolumeView clone =
-                session.withClient(metadata ->
-                        new VolumeClone(metadata, source, name)
-                                .run(
-                                        UUID.randomUUID(),
-                                        snapshot ->
-                                                new VolumeCreation(
-                                                                MetadataRequests.over(metadata),
-                                                                settings.given(),
-                                                                Map.of())
-                                                        .createClone(
-                                                                snapshot,
-                                                                name,
-                                                                size.bytes(),
-                                                                wanted)));
+                new VolumeClone(session, source, name)
+                        .run(
+                                UUID.randomUUID(),
+                                snapshot ->
+                                        new VolumeCreation(session, settings.given(), Map.of())
+                                                .createClone(snapshot, name, size.bytes(), wanted));
         printNew(clone, omissions);
     }
 
@@ -268,7 +258,7 @@ final class VolumeCommands {
                         ErrorCode.INVALID,
                         "--deleted cannot be combined with --prefix, --state, --limit or --after");
             }
-            session.print(watch, () -> session.withClient(DeletedSnapshots::volumes));
+            session.print(watch, () -> DeletedSnapshots.volumes(session));
             return;
         }
         if (limit.isPresent() && limit.get() < 1) {
@@ -279,20 +269,17 @@ final class VolumeCommands {
                 metadata ->
                         id.isPresent()
                                 ? new VolumePages(_ ->
-                                        new VolumeLookup(MetadataRequests.over(metadata))
+                                        new VolumeLookup(metadata)
                                                 .withId(new VolumeId(id.get()), wanted))
                                 : new VolumeLabels(metadata).having(labels);
         if (session.format() == OutputFormat.JSON) {
-            session.withClient(metadata -> streamJson(metadata, pages.apply(metadata), wanted));
+            streamJson(session, pages.apply(session), wanted);
         } else if (watch) {
             session.print(
                     watch,
-                    () ->
-                            session.withClient(metadata ->
-                                    VolumeListReport.ask(
-                                            metadata, pages.apply(metadata).all(true, wanted))));
+                    () -> VolumeListReport.ask(session, pages.apply(session).all(true, wanted)));
         } else {
-            session.withClient(metadata -> stream(metadata, pages.apply(metadata), wanted));
+            stream(session, pages.apply(session), wanted);
         }
     }
 
@@ -331,53 +318,48 @@ final class VolumeCommands {
                             description =
                                     "Also finds a deleted volume that is kept for the undelete period, its snapshots or their clones.")
                     boolean deleted) {
+
+        VolumeView view = new VolumeRename(session).show(name, deleted);
+        VolumeReport report =
+                VolumeReport.of(view, NbdUris.ask(session))
+                        .withBackups(session)
+                        .withEnforcement(session)
+                        .withHosts(view, session);
+        List<HostPaths> paths = Conditions.ofHosts(session::ask, view);
+        Report withPaths =
+                new HostPathsReport.Appended(
+                        view.volume()
+                                .parent()
+                                .flatMap(origin -> name(session, origin))
+                                .map(report::ofClone)
+                                .orElse(report),
+                        report.nvme().stream()
+                                .map(host -> HostPathsReport.of(host, paths))
+                                .toList());
+        Report withSpace =
+                SpaceQueries.appendTo(
+                        HostPublicationReport.appendTo(
+                                DrillsReport.ofVolume(session, view.volume(), withPaths),
+                                report.nvme(),
+                                view),
+                        session,
+                        view.volume().id());
+        VolumeId id = view.volume().id();
         session.print(
-                session.withClient(metadata -> {
-                    VolumeView view = new VolumeRename(metadata).show(name, deleted);
-                    VolumeReport report =
-                            VolumeReport.of(view, NbdUris.ask(metadata))
-                                    .withBackups(metadata)
-                                    .withEnforcement(metadata)
-                                    .withHosts(view, metadata);
-                    List<HostPaths> paths = Conditions.ofHosts(metadata::ask, view);
-                    Report withPaths =
-                            new HostPathsReport.Appended(
-                                    view.volume()
-                                            .parent()
-                                            .flatMap(origin -> name(metadata, origin))
-                                            .map(report::ofClone)
-                                            .orElse(report),
-                                    report.nvme().stream()
-                                            .map(host -> HostPathsReport.of(host, paths))
-                                            .toList());
-                    Report withSpace =
-                            SpaceQueries.appendTo(
-                                    HostPublicationReport.appendTo(
-                                            DrillsReport.ofVolume(
-                                                    metadata, view.volume(), withPaths),
-                                            report.nvme(),
-                                            view),
-                                    metadata,
-                                    view.volume().id());
-                    VolumeId id = view.volume().id();
-                    return new VolumeSettingsReport(
-                            new ClientReport.Appended(
-                                    withSpace,
-                                    ClientReport.ask(metadata::ask, List.of(id)).apply(id)),
-                            VolumeSettings.DEFAULTS
-                                    .in(VolumeSetting.Storage.TABLE)
-                                    .with(
-                                            VolumeSettings.parse(
-                                                    MetadataRequests.over(metadata)
-                                                            .storedSettings(view.volume().id()))),
-                            view.volume().recoverable());
-                }));
+                new VolumeSettingsReport(
+                        new ClientReport.Appended(
+                                withSpace, ClientReport.ask(session::ask, List.of(id)).apply(id)),
+                        VolumeSettings.DEFAULTS
+                                .in(VolumeSetting.Storage.TABLE)
+                                .with(
+                                        VolumeSettings.parse(
+                                                session.storedSettings(view.volume().id()))),
+                        view.volume().recoverable()));
     }
 
     private static Optional<String> name(MetadataClient metadata, Origin origin) {
         // A token does not see a parent outside its prefix.
-        return MetadataRequests.over(metadata)
-                .findView(new ReadVolume(origin.volume()))
+        return metadata.findView(new ReadVolume(origin.volume()))
                 .map(parent -> name(parent, origin));
     }
 
@@ -416,11 +398,10 @@ final class VolumeCommands {
             @Option(names = "--reconnect", description = "Runs 'volume reconnect' afterwards.")
                     boolean reconnect) {
         session.print(
-                session.withClient(metadata ->
-                        VolumeReport.of(
-                                new VolumeGrowth(condition.on(metadata, name), name)
-                                        .run(size.bytes(), reconnect),
-                                NbdUris.ask(metadata))));
+                VolumeReport.of(
+                        new VolumeGrowth(condition.on(session, name), name)
+                                .run(size.bytes(), reconnect),
+                        NbdUris.ask(session)));
     }
 
     @LongRunning(until = "the mirrors follow the settings and are in sync", waits = false)
@@ -436,22 +417,17 @@ final class VolumeCommands {
             @Parameters(paramLabel = "NAME") String name,
             @Mixin SettingOptions settings) {
         session.print(
-                session.withClient(metadata ->
-                        afterPlacement(
-                                metadata,
-                                new VolumeSettingsChange(
-                                                MetadataRequests.over(metadata),
-                                                MetadataRequests.over(condition.on(metadata, name)),
-                                                name)
-                                        .run(settings.given()))));
+                afterPlacement(
+                        session,
+                        new VolumeSettingsChange(session, condition.on(session, name), name)
+                                .run(settings.given())));
     }
 
     private VolumeReport afterPlacement(MetadataClient metadata, VolumeView changed) {
         Wait wait = session.newWait();
         return VolumeReport.of(
                 wait.enabled()
-                        ? new MirrorMoves(MetadataRequests.over(metadata))
-                                .awaitPolicy(changed.volume().name(), wait)
+                        ? new MirrorMoves(session).awaitPolicy(changed.volume().name(), wait)
                         : changed,
                 NbdUris.ask(metadata));
     }
@@ -471,14 +447,11 @@ final class VolumeCommands {
                             description =
                                     "Confirms that no client will use the volume's old names again, and frees them for other volumes. NEW may equal NAME. Refused while NBD clients are attached.")
                     boolean force) {
-        session.print(
-                session.withClient(metadata -> {
-                    // Read first, so that a failure of this query is not taken for a failed rename.
-                    VolumeRename rename = new VolumeRename(condition.on(metadata, name));
-                    VolumeReport before =
-                            VolumeReport.of(rename.show(name, false)).withBackups(metadata);
-                    return RenameReport.of(before, rename.run(name, newName, force).volume());
-                }));
+
+        // Read first, so that a failure of this query is not taken for a failed rename.
+        VolumeRename rename = new VolumeRename(condition.on(session, name));
+        VolumeReport before = VolumeReport.of(rename.show(name, false)).withBackups(session);
+        session.print(RenameReport.of(before, rename.run(name, newName, force).volume()));
     }
 
     @Command(
@@ -494,9 +467,8 @@ final class VolumeCommands {
                     List<String> words) {
         LabelArguments changes = LabelArguments.changes(words);
         VolumeView view =
-                session.withClient(metadata ->
-                        new VolumeLabels(condition.on(metadata, name))
-                                .run(name, changes.set(), changes.remove()));
+                new VolumeLabels(condition.on(session, name))
+                        .run(name, changes.set(), changes.remove());
         session.print(new LabelsReport(name, view.volume().labels()));
     }
 
@@ -510,15 +482,13 @@ final class VolumeCommands {
             })
     void flatten(@Parameters(paramLabel = "NAME") String name) {
         Wait wait = session.newWait();
+
+        VolumeFlatten flatten = new VolumeFlatten(session, name);
         VolumeView view =
-                session.withClient(metadata -> {
-                    VolumeFlatten flatten =
-                            new VolumeFlatten(MetadataRequests.over(metadata), name);
-                    return wait.enabled()
-                            ? flatten.run(
-                                    Optional.of(wait.timeout()), CopyProgress.of(session, progress))
-                            : flatten.start();
-                });
+                wait.enabled()
+                        ? flatten.run(
+                                Optional.of(wait.timeout()), CopyProgress.of(session, progress))
+                        : flatten.start();
         session.print(FlattenReport.of(view));
     }
 
@@ -545,11 +515,9 @@ final class VolumeCommands {
             throw new StorageException(ErrorCode.INVALID, "name one volume, or add --all");
         }
         MasterKeys keys = MasterKeys.open(masterKey);
-        List<String> done =
-                session.withClient(metadata -> {
-                    KeyRewrap rewrapping = new KeyRewrap(metadata, keys);
-                    return name.map(rewrapping::one).orElseGet(rewrapping::all);
-                });
+
+        KeyRewrap rewrapping = new KeyRewrap(session, keys);
+        List<String> done = name.map(rewrapping::one).orElseGet(rewrapping::all);
         session.print(new RekeyReport(keys.current().name(), done));
     }
 
@@ -562,7 +530,7 @@ final class VolumeCommands {
                         + "see the volume's current size."
             })
     void reconnect(@Parameters(paramLabel = "NAME") String name) {
-        session.print(session.withClient(metadata -> new ClientReconnect(metadata, name).run()));
+        session.print(new ClientReconnect(session, name).run());
     }
 
     @Command(
@@ -608,15 +576,12 @@ final class VolumeCommands {
         if (node.isPresent() && requireAuth.isPresent()) {
             throw new StorageException(ErrorCode.INVALID, "--require-auth needs --host NQN");
         }
+        VolumePublication publication = new VolumePublication(session, name).only(only);
         Report report =
-                session.withClient(metadata -> {
-                    VolumePublication publication =
-                            new VolumePublication(MetadataRequests.over(metadata), name).only(only);
-                    return host.isPresent()
-                            ? publication.publishToHost(
-                                    host.get(), readOnly, shared, requireAuth.map(OnOff.ON::equals))
-                            : publication.publishToNode(node.orElseThrow(), readOnly, shared);
-                });
+                host.isPresent()
+                        ? publication.publishToHost(
+                                host.get(), readOnly, shared, requireAuth.map(OnOff.ON::equals))
+                        : publication.publishToNode(node.orElseThrow(), readOnly, shared);
         session.print(report);
     }
 
@@ -634,10 +599,7 @@ final class VolumeCommands {
                             description =
                                     "Revokes only the access of this node, or of the NVMe host with this NQN (default: all).")
                     Optional<String> node) {
-        session.print(
-                session.withClient(metadata ->
-                        new VolumePublication(MetadataRequests.over(metadata), name)
-                                .revoke(node, Driver::nodeId)));
+        session.print(new VolumePublication(session, name).revoke(node, Driver::nodeId));
     }
 
     @LongRunning(until = "the image is written", local = true)
@@ -731,9 +693,7 @@ final class VolumeCommands {
                                     "The new coordinator (default: a server with a mirror of "
                                             + "the volume).")
                     Optional<String> to) {
-        session.print(
-                session.withClient(
-                        metadata -> new VolumeHandover(metadata, name).run(to.map(ServerId::new))));
+        session.print(new VolumeHandover(session, name).run(to.map(ServerId::new)));
     }
 
     @Command(
@@ -776,16 +736,14 @@ final class VolumeCommands {
                                     "With --accept-loss: also promotes a mirror that is missing, was never copied completely, or is from before a flatten. The blocks that it lacks read as zeros.")
                     boolean acceptZeros) {
         Warnings warnings = new Warnings(session, progress);
+
+        VolumeOverride override = new VolumeOverride(session, name, mirror);
+        override.replica().ifPresent(warnings);
+        if (!accept) {
+            override.defect().ifPresent(warnings);
+        }
         OverrideReport report =
-                session.withClient(metadata -> {
-                    VolumeOverride override = new VolumeOverride(metadata, name, mirror);
-                    override.replica().ifPresent(warnings);
-                    if (accept) {
-                        return override.accept(operator, reason, acceptZeros);
-                    }
-                    override.defect().ifPresent(warnings);
-                    return override.explain();
-                });
+                accept ? override.accept(operator, reason, acceptZeros) : override.explain();
         session.print(report);
         warnings.succeeded();
         return report.done() ? 0 : 1;
@@ -832,15 +790,14 @@ final class VolumeCommands {
         }
         DeleteVolume command = new DeleteVolume(name, force, snapshots, keepSnapshots);
         Warnings warnings = new Warnings(session, progress);
-        session.withClient(metadata -> {
-            MetadataClient conditional = condition.on(metadata, name);
-            // The API runs the whole action, which may have to open a backup store.
-            return session.api().isPresent()
-                    ? Answers.expect(
-                            conditional.submit(purge ? new DeletePermanently(command) : command),
-                            Answer.Done.class)
-                    : new VolumeDeletion(conditional, session::tls).run(command, purge, warnings);
-        });
+
+        MetadataClient conditional = condition.on(session, name);
+        // The API runs the whole action, which may have to open a backup store.
+        if (session.api().isPresent()) {
+            conditional.submit(purge ? new DeletePermanently(command) : command, Answer.Done.class);
+        } else {
+            new VolumeDeletion(conditional, session::tls).run(command, purge, warnings);
+        }
         warnings.succeeded();
         session.print(new DoneReport("deleted", name));
         if (!purge && session.format() == OutputFormat.TEXT) {

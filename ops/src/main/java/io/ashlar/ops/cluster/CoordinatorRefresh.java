@@ -1,5 +1,6 @@
 package io.ashlar.ops.cluster;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
@@ -26,7 +27,7 @@ public final class CoordinatorRefresh {
      *
      * @param changed the metadata group's answer to the change
      */
-    public static VolumeView await(MetadataRequests metadata, VolumeView changed) {
+    public static VolumeView await(MetadataClient metadata, VolumeView changed) {
         VolumeView now = changed;
         long startNanos = System.nanoTime();
         while (now.volume().outgrown()) {

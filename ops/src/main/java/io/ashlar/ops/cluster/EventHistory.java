@@ -15,8 +15,7 @@ public final class EventHistory {
 
     /** Returns the first {@code count} events whose number is at least {@code from}. */
     public static Answer.News read(MetadataClient metadata, long from, int count) {
-        Answer.News recent =
-                Answers.expect(metadata.ask(new Query.ReadNews(from, count)), Answer.News.class);
+        Answer.News recent = metadata.ask(new Query.ReadNews(from, count), Answer.News.class);
         long first = recent.next() - recent.rows().size();
         if (first <= from || recent.rows().isEmpty()) {
             return recent;
@@ -37,7 +36,6 @@ public final class EventHistory {
     }
 
     private static Optional<List<NewsRow>> rows(MetadataClient metadata, Query query) {
-        return Rejections.ifSupported(
-                () -> Answers.expect(metadata.ask(query), Answer.News.class).rows());
+        return Rejections.ifSupported(() -> metadata.ask(query, Answer.News.class).rows());
     }
 }

@@ -1,10 +1,9 @@
 package io.ashlar.ops.cluster;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SpaceLimits;
@@ -30,18 +29,17 @@ public final class FreeSpace {
     /** The longest wait for devices that are compressing or reclaiming data. */
     private static final Duration GROWTH_TIMEOUT = Duration.ofMinutes(1);
 
-    private final MetadataRequests cluster;
+    private final MetadataClient cluster;
     private final Predicate<DeviceId> devices;
 
-    public FreeSpace(MetadataRequests cluster, Predicate<DeviceId> devices) {
+    public FreeSpace(MetadataClient cluster, Predicate<DeviceId> devices) {
         this.cluster = cluster;
         this.devices = devices;
     }
 
     /** Returns the reports of the servers that have one of the devices. */
     public List<ServerReport> reports() {
-        return Answers.retryWhileUnavailable(
-                        () -> cluster.ask(new Query.ListServers(true), Answer.Servers.class))
+        return Answers.retryWhileUnavailable(() -> cluster.serverDetails())
                 .reports()
                 .values()
                 .stream()

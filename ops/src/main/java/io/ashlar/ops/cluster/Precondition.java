@@ -10,7 +10,7 @@ import java.util.List;
 /** The ETags, without quotes, of which a volume must have one for a change to take effect. */
 public record Precondition(String volume, List<String> tags) {
     /** Whether the volume meets it now. */
-    public boolean isMet(MetadataRequests metadata) {
+    public boolean isMet(MetadataClient metadata) {
         return tags.contains(VolumeVersion.of(metadata.volumeOrRetained(volume).volume()).tag());
     }
 

@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.ScheduleCalendars;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import java.util.Comparator;
 import java.util.List;
@@ -40,11 +39,10 @@ record BackupSummary(
                         .limit(SHOWN)
                         .toList();
         Map<VolumeId, String> names =
-                MetadataRequests.over(metadata)
-                        .names(
-                                shown.stream()
-                                        .flatMap(job -> job.volumes().stream().limit(NAMED))
-                                        .toList());
+                metadata.names(
+                        shown.stream()
+                                .flatMap(job -> job.volumes().stream().limit(NAMED))
+                                .toList());
         BackupSummary summary =
                 new BackupSummary(
                         ScheduledBackupsReport.of(

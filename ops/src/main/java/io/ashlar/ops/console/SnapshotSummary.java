@@ -7,8 +7,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.SnapshotsReport;
 import java.time.Instant;
 import java.util.Comparator;
@@ -38,8 +36,7 @@ record SnapshotSummary(List<SnapshotsReport.Snapshot> newest, long total) {
         boolean more = true;
         while (more) {
             Query query = new Query.ListSnapshots("", after, SnapshotPages.PAGE);
-            List<SnapshotRow> page =
-                    Answers.expect(metadata.ask(query), Answer.Snapshots.class).snapshots();
+            List<SnapshotRow> page = metadata.ask(query, Answer.Snapshots.class).snapshots();
             more = false;
             for (SnapshotRow row : page) {
                 // A leader of an earlier version ignores the cursor.
@@ -55,8 +52,7 @@ record SnapshotSummary(List<SnapshotsReport.Snapshot> newest, long total) {
             }
         }
         Map<VolumeId, String> names =
-                MetadataRequests.over(metadata)
-                        .names(newest.stream().map(SnapshotRow::volume).toList());
+                metadata.names(newest.stream().map(SnapshotRow::volume).toList());
         SnapshotsReport report = SnapshotsReport.of(names, List.copyOf(newest), Instant.now());
         return Scanned.json(
                 new SnapshotSummary(report.snapshots(), total),

@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.ops.api.resource.SearchPage;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.VolumeListReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.util.List;
@@ -39,7 +38,7 @@ record VolumePage(
         long now = System.currentTimeMillis();
         SearchPage<VolumesReport.Volume> found =
                 new SearchPage<>(search.words(), search.after(), ROWS);
-        Answers.volumePages(metadata)
+        metadata.volumePages()
                 .each(
                         true,
                         VolumeSelection.ALL,

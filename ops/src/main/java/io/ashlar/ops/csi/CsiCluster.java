@@ -15,8 +15,6 @@ import io.ashlar.ops.action.volume.VolumeGrowth;
 import io.ashlar.ops.action.volume.VolumePublication;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.ClientMachine;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.controller.Snapshots;
 import java.util.List;
 import java.util.Optional;
@@ -45,13 +43,13 @@ public final class CsiCluster implements Cluster {
     }
 
     @Override
-    public <A extends Answer> A ask(Query query, Class<A> expected) {
-        return Answers.expect(metadata.ask(query), expected);
+    public Answer ask(Query query) {
+        return metadata.ask(query);
     }
 
     @Override
-    public <A extends Answer> A submit(Command command, Class<A> expected) {
-        return Answers.expect(metadata.submit(command), expected);
+    public Answer submit(Command command) {
+        return metadata.submit(command);
     }
 
     @Override
@@ -89,7 +87,7 @@ public final class CsiCluster implements Cluster {
 
     @Override
     public void awaitHeard(String volume) {
-        new VolumePublication(MetadataRequests.over(metadata), volume).awaitCoordinator();
+        new VolumePublication(metadata, volume).awaitCoordinator();
     }
 
     @Override

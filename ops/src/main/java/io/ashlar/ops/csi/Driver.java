@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
@@ -280,7 +281,7 @@ public final class Driver implements AutoCloseable {
                 new ShareStore(options.kubernetes().orElseThrow().connect(), given.namespace());
         Shares shares =
                 new Shares(
-                        cluster,
+                        MetadataRequests.over(cluster),
                         store,
                         given.podTemplate(),
                         given.trustedNetwork(),

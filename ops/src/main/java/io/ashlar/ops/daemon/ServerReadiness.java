@@ -69,9 +69,7 @@ final class ServerReadiness implements Readiness {
         }
         try {
             Answer.MaintenanceStatus status =
-                    Answers.expect(
-                            metadata.ask(new Query.ShowMaintenance(server)),
-                            Answer.MaintenanceStatus.class);
+                    metadata.ask(new Query.ShowMaintenance(server), Answer.MaintenanceStatus.class);
             if (status.server().state() != ServerState.ALIVE) {
                 return Optional.of("its session with the metadata group has expired");
             }

@@ -6,7 +6,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -224,6 +223,6 @@ public record Overview(
 
     private static <A extends Answer> A ask(
             MetadataClient metadata, Query query, Class<A> expected) {
-        return Rejections.expect(metadata.ask(query), expected);
+        return metadata.ask(query, expected);
     }
 }

@@ -3,7 +3,6 @@ package io.ashlar.ops.explain;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
@@ -57,9 +56,7 @@ public final class VolumeDiagnosis {
             return cluster;
         }
         List<Problem> own =
-                Rejections.expect(
-                                metadata.ask(new Query.ListScheduleProblems(volume)),
-                                Answer.ScheduleProblems.class)
+                metadata.ask(new Query.ListScheduleProblems(volume), Answer.ScheduleProblems.class)
                         .problems();
         return cluster.with(
                 Stream.concat(cluster.problems().stream(), own.stream()).distinct().toList());

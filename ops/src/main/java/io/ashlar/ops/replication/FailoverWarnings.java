@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Utf8;
@@ -10,7 +11,6 @@ import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.model.replication.settings.MemberSettings;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.ReplicationReport;
 import io.ashlar.ops.report.Warning;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ public final class FailoverWarnings {
 
     private final ReplicationGroups groups;
 
-    public FailoverWarnings(MetadataRequests metadata) {
+    public FailoverWarnings(MetadataClient metadata) {
         this.groups = new ReplicationGroups(metadata);
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.volume.SnapshotMark;
@@ -15,7 +16,6 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationStatus;
 import io.ashlar.metadata.model.replication.ReplicationView;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ final class GroupWorker implements AutoCloseable {
 
     private final String name;
     private final long runner;
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final ReplicationGroups groups;
     private final RemoteCluster remote;
     private final ReplicaVolumes data;
@@ -63,7 +63,7 @@ final class GroupWorker implements AutoCloseable {
     GroupWorker(
             String name,
             long runner,
-            MetadataRequests metadata,
+            MetadataClient metadata,
             RemoteCluster remote,
             ReplicaVolumes data,
             int piecesPerStep) {

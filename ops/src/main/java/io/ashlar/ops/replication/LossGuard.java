@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
@@ -12,7 +13,6 @@ import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.replication.PointMarks;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,7 +28,7 @@ final class LossGuard {
 
     private LossGuard() {}
 
-    static void protect(MetadataRequests metadata, ReplicationRow row, GroupOffer offer) {
+    static void protect(MetadataClient metadata, ReplicationRow row, GroupOffer offer) {
         Optional<ReplicationPoint> newest =
                 row.state()
                         .newest()
@@ -80,10 +80,7 @@ final class LossGuard {
 
     /** The first volume's hold is placed last, so it shows that the others exist. */
     private static void keep(
-            MetadataRequests metadata,
-            ReplicationRow row,
-            ReplicationPoint point,
-            KeptPoint reason) {
+            MetadataClient metadata, ReplicationRow row, ReplicationPoint point, KeptPoint reason) {
         Predicate<Hold> onPoint = hold -> hold.snapshot().endsWith("@" + point.name());
         if (holds(metadata, row.volumes().getFirst(), Hold.Kind.PROCESS)
                 .filter(hold -> reason == KeptPoint.LOST_BLOCKS || onPoint.test(hold))
@@ -101,7 +98,7 @@ final class LossGuard {
         }
     }
 
-    private static Stream<Hold> holds(MetadataRequests metadata, VolumeId volume, Hold.Kind kind) {
+    private static Stream<Hold> holds(MetadataClient metadata, VolumeId volume, Hold.Kind kind) {
         return metadata
                 .ask(new Query.ListHolds(Optional.of(volume)), Answer.Holds.class)
                 .holds()

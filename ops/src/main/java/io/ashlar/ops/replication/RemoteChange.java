@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.PinnedAuthority;
 import io.ashlar.common.error.ErrorCode;
@@ -13,7 +14,6 @@ import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.ops.apiclient.ApiConnection;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,7 +38,7 @@ public record RemoteChange(
     private static final long MIN_RATE = 64 << 10;
 
     /** Returns a remote's settings, if it exists. */
-    public static Optional<RemoteSettings> current(MetadataRequests metadata, String name) {
+    public static Optional<RemoteSettings> current(MetadataClient metadata, String name) {
         return metadata.ask(new Query.ListRemotes(), Answer.Remotes.class).rows().stream()
                 .filter(row -> row.name().equals(name))
                 .map(RemoteRow::settings)
@@ -46,12 +46,12 @@ public record RemoteChange(
     }
 
     /** Adds or changes a remote. */
-    public void apply(MetadataRequests metadata, String name) {
+    public void apply(MetadataClient metadata, String name) {
         apply(metadata, name, Optional.empty());
     }
 
     /** Also sets a token from {@link RemoteToken#seal}, if one is given. */
-    public void apply(MetadataRequests metadata, String name, Optional<String> sealedToken) {
+    public void apply(MetadataClient metadata, String name, Optional<String> sealedToken) {
         RemoteSettings old =
                 current(metadata, name)
                         .orElse(

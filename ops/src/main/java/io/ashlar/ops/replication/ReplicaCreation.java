@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -20,7 +21,6 @@ import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.ops.action.volume.VolumeCreation;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,17 +42,17 @@ final class ReplicaCreation {
      */
     static final String CREATED_FOR = SystemLabel.REPLICA_OF.key();
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final RemoteRow row;
     private final RemoteCluster remote;
 
-    ReplicaCreation(MetadataRequests metadata, RemoteRow row, RemoteCluster remote) {
+    ReplicaCreation(MetadataClient metadata, RemoteRow row, RemoteCluster remote) {
         this.metadata = metadata;
         this.row = row;
         this.remote = remote;
     }
 
-    static ReplicaCreation of(MetadataRequests metadata, String name, RemoteCluster remote) {
+    static ReplicaCreation of(MetadataClient metadata, String name, RemoteCluster remote) {
         RemoteRow row =
                 metadata.ask(new Query.ListRemotes(), Answer.Remotes.class).rows().stream()
                         .filter(each -> each.name().equals(name))

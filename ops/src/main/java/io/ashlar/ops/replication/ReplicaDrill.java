@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
@@ -10,7 +11,6 @@ import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.action.volume.VolumeDeletion;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.Report;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ public final class ReplicaDrill {
      * were created.
      */
     public static DrillClones run(
-            MetadataRequests metadata,
+            MetadataClient metadata,
             String name,
             Optional<String> wanted,
             String suffix,
@@ -100,7 +100,7 @@ public final class ReplicaDrill {
         return new DrillClones(point, clones);
     }
 
-    private static Optional<String> pointOf(MetadataRequests metadata, String clone, UUID request) {
+    private static Optional<String> pointOf(MetadataClient metadata, String clone, UUID request) {
         return metadata.findVolume(clone)
                 .map(row -> row.labels().get(LABEL))
                 .filter(label -> label.startsWith(request + "/"))

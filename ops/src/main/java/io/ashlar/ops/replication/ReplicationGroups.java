@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -16,7 +17,6 @@ import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.ReplicationReport;
 import java.util.ArrayList;
@@ -51,9 +51,9 @@ public final class ReplicationGroups {
         }
     }
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
 
-    public ReplicationGroups(MetadataRequests metadata) {
+    public ReplicationGroups(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

@@ -78,10 +78,9 @@ public final class Replicator implements AutoCloseable {
             own.remove(row.name());
             if (row.runner() == runner
                     || (row.runner() == 0
-                            && cluster.withClient(metadata ->
-                                    metadata.submit(
+                            && cluster.submit(
                                             new Command.ReportRemote(
-                                                    row.name(), runner, "", row.failure())))
+                                                    row.name(), runner, "", row.failure()))
                                     instanceof Answer.Done)) {
                 own.put(
                         row.name(),

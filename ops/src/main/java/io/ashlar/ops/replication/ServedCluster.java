@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -17,7 +18,6 @@ import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.ops.action.ClusterAccess;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -38,7 +38,7 @@ public final class ServedCluster implements RemoteCluster {
 
     private record Wanted(String remote, String group, UUID id, long point, int volume) {}
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final ReplicationGroups groups;
     private final Readers readers;
     private final String remote;
@@ -52,7 +52,7 @@ public final class ServedCluster implements RemoteCluster {
                 remote);
     }
 
-    ServedCluster(MetadataRequests metadata, Readers readers, String remote) {
+    ServedCluster(MetadataClient metadata, Readers readers, String remote) {
         this.metadata = metadata;
         this.groups = new ReplicationGroups(metadata);
         this.readers = readers;

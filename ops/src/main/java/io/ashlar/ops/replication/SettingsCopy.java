@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -20,7 +21,6 @@ import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.model.replication.settings.MemberSettings;
 import io.ashlar.ops.action.Arguments;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,12 +60,12 @@ final class SettingsCopy {
         }
     }
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final ReplicationGroups groups;
     private final ReplicationRow row;
     private final GroupOffer offer;
 
-    SettingsCopy(MetadataRequests metadata, ReplicationRow row, GroupOffer offer) {
+    SettingsCopy(MetadataClient metadata, ReplicationRow row, GroupOffer offer) {
         this.metadata = metadata;
         this.groups = new ReplicationGroups(metadata);
         this.row = row;

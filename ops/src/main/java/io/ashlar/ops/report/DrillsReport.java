@@ -83,7 +83,7 @@ public record DrillsReport<R extends Report>(
     /** Returns empty if the leader runs a release that does not know the query. */
     private static <A extends Answer> Optional<A> ask(
             MetadataClient metadata, Query query, Class<A> expected) {
-        return Rejections.ifSupported(() -> Rejections.expect(metadata.ask(query), expected));
+        return Rejections.ifSupported(() -> metadata.ask(query, expected));
     }
 
     @Override

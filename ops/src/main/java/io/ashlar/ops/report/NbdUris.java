@@ -5,10 +5,8 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Polling;
 import java.time.Duration;
 import java.util.HashMap;
@@ -48,18 +46,17 @@ public record NbdUris(Set<HostPort> tlsRequired) {
      */
     public static NbdUris ask(MetadataClient metadata) {
         try {
-            return of(awaitReport(MetadataRequests.over(metadata)));
+            return of(awaitReport(metadata));
         } catch (StorageException e) {
             return PLAIN;
         }
     }
 
     /** Lists the servers. A new metadata leader has no reports, so this waits briefly for one. */
-    public static Answer.Servers awaitReport(MetadataRequests metadata) {
+    public static Answer.Servers awaitReport(MetadataClient metadata) {
         Polling polling = new Polling();
         while (true) {
-            Answer.Servers cluster =
-                    metadata.ask(new Query.ListServers(true), Answer.Servers.class);
+            Answer.Servers cluster = metadata.serverDetails();
             if (!cluster.reports().isEmpty()
                     || cluster.servers().stream().noneMatch(row -> row.state() == ServerState.ALIVE)
                     || polling.exceeds(REPORT_TIMEOUT)) {

@@ -70,9 +70,8 @@ public record VolumeListReport(List<Row> volumes, Optional<String> next) impleme
         Function<VolumeId, Optional<List<ClientReport>>> clients =
                 ClientReport.ask(metadata::ask, ids);
         Map<VolumeId, LastBackup> backups =
-                Rejections.ifSupported(() ->
-                                Rejections.expect(
-                                        metadata.ask(new Query.ListJobs(ids)), Answer.Jobs.class))
+                Rejections.ifSupported(
+                                () -> metadata.ask(new Query.ListJobs(ids), Answer.Jobs.class))
                         .map(LastBackup::byVolume)
                         .orElse(Map.of());
         return volumes.stream()

@@ -290,7 +290,7 @@ public record VolumeReport(
 
     private static <A extends Answer> A ask(
             MetadataClient metadata, Query query, Class<A> expected) {
-        return Rejections.expect(metadata.ask(query), expected);
+        return metadata.ask(query, expected);
     }
 
     /** A copy that names the clone's parent snapshot. */
@@ -307,8 +307,7 @@ public record VolumeReport(
     public VolumeReport withBackups(MetadataClient metadata) {
         Query jobs = new Query.ListJobs(List.of(new VolumeId(id)));
         Optional<Answer.Jobs> reply =
-                Rejections.ifSupported(
-                        () -> Rejections.expect(metadata.ask(jobs), Answer.Jobs.class));
+                Rejections.ifSupported(() -> metadata.ask(jobs, Answer.Jobs.class));
         if (reply.isEmpty()) {
             return this;
         }

@@ -21,7 +21,6 @@ import io.ashlar.ops.backup.BackupDetails;
 import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoreActivity;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.tables.TableExport;
 import io.ashlar.ops.work.Attempt;
 import java.util.ArrayList;
@@ -90,7 +89,7 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
     }
 
     private void useStore() {
-        ClusterId cluster = calls.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
+        ClusterId cluster = calls.repeat(MetadataClient::clusterId);
         try (Destination store = context.stores().open(cluster, job)) {
             saveAgain(store, saveDue(store));
             if (saved > 0) {
@@ -171,7 +170,7 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
         BackupDetails details =
                 calls.repeat(group ->
                         BackupCreation.details(
-                                MetadataRequests.over(group),
+                                group,
                                 source.volume(),
                                 job.task().store(),
                                 owner,
@@ -204,9 +203,7 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
     /** The schedule of a storage class is the operator's, although it is not protected. */
     private BackupOwner owner(VolumeRow volume) {
         boolean isProtected =
-                calls
-                        .repeat(group -> MetadataRequests.over(group).schedulesOf(volume.id()))
-                        .stream()
+                calls.repeat(group -> group.schedulesOf(volume.id())).stream()
                         .filter(schedule -> schedule.restricted() || schedule.derived())
                         .flatMap(schedule -> schedule.settings().backup().stream())
                         .anyMatch(task -> task.store().equals(job.task().store()));

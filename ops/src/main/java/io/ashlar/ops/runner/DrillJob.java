@@ -1,5 +1,6 @@
 package io.ashlar.ops.runner;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -24,7 +25,6 @@ import io.ashlar.ops.backup.DrillTarget;
 import io.ashlar.ops.backup.RestoreDrill;
 import io.ashlar.ops.backup.SharedStores;
 import io.ashlar.ops.backup.StoredBytes;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.work.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ final class DrillJob implements Attempt.Work<Command.EndDrill> {
 
     /** It continues after damage, so that all of it is recorded before the next backup. */
     private void drillAll() {
-        ClusterId cluster = calls.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
+        ClusterId cluster = calls.repeat(MetadataClient::clusterId);
         DrillHolds holds = DrillHolds.of(cluster, calls);
         ClusterAccess access = ClusterAccess.over(context.metadata(), context::tls);
         try (Backups backups =
@@ -182,9 +182,7 @@ final class DrillJob implements Attempt.Work<Command.EndDrill> {
         while (true) {
             try {
                 VolumeView view =
-                        calls.repeat(group ->
-                                        Answers.expect(group.submit(command), Answer.Volume.class))
-                                .view();
+                        calls.repeat(group -> group.submit(command, Answer.Volume.class)).view();
                 temporary = Optional.of(view.volume().id());
                 return view;
             } catch (StorageException e) {

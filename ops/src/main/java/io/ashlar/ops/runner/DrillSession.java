@@ -51,8 +51,7 @@ final class DrillSession {
      * @throws StorageException if a request failed or was refused
      */
     boolean step() {
-        Answer.Drills told =
-                Answers.expect(metadata.ask(new Query.NextDrill(runner)), Answer.Drills.class);
+        Answer.Drills told = metadata.ask(new Query.NextDrill(runner), Answer.Drills.class);
         Optional<DrillRow> row = told.drills().stream().findFirst();
         Optional<DrillRun> assigned = row.flatMap(DrillRow::run);
         if (current.isPresent()) {
@@ -100,7 +99,7 @@ final class DrillSession {
     }
 
     private void report(Command.EndDrill outcome) {
-        Answers.expect(metadata.submit(outcome), Answer.Done.class);
+        metadata.submit(outcome, Answer.Done.class);
         current = Optional.empty();
         if (!outcome.failure().isEmpty()) {
             LOG.warn(

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.cluster.Answers;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -29,11 +28,11 @@ final class RunCalls {
     }
 
     <A extends Answer> A ask(Query query, Class<A> expected) {
-        return repeat(group -> Answers.expect(group.ask(query), expected));
+        return repeat(group -> group.ask(query, expected));
     }
 
     void submit(Command command) {
-        repeat(group -> Answers.expect(group.submit(command), Answer.Done.class));
+        repeat(group -> group.submit(command, Answer.Done.class));
     }
 
     /** Repeats a call while the group is unavailable. */

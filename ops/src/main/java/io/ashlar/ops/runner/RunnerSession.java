@@ -190,7 +190,7 @@ final class RunnerSession {
     }
 
     private void submit(Command command) {
-        Answers.expect(context.metadata().submit(command), Answer.Done.class);
+        context.metadata().submit(command, Answer.Done.class);
     }
 
     /**

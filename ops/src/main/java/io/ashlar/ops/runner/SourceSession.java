@@ -99,9 +99,7 @@ final class SourceSession {
      */
     boolean step() {
         List<SourceStatus> sources =
-                Answers.expect(
-                                metadata.ask(new Query.ListSources(Optional.empty())),
-                                Answer.Sources.class)
+                metadata.ask(new Query.ListSources(Optional.empty()), Answer.Sources.class)
                         .sources();
         Map<VolumeId, SourceStatus> byVolume = new HashMap<>();
         sources.forEach(source -> byVolume.put(source.row().volume(), source));

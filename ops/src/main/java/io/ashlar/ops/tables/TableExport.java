@@ -4,7 +4,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.TableRow;
 import java.io.ByteArrayOutputStream;
 import java.util.UUID;
@@ -24,8 +23,7 @@ public final class TableExport {
         boolean last = false;
         for (int part = 0; !last; part++) {
             Answer.TablePart rows =
-                    Rejections.expect(
-                            metadata.ask(new Query.CopyTables(copy, part)), Answer.TablePart.class);
+                    metadata.ask(new Query.CopyTables(copy, part), Answer.TablePart.class);
             rows.rows().forEach(to);
             last = rows.last();
         }

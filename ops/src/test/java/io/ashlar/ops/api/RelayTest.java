@@ -44,9 +44,7 @@ import io.ashlar.ops.action.volume.VolumeSettingsChange;
 import io.ashlar.ops.apiclient.ApiConnection;
 import io.ashlar.ops.apiclient.RelayClient;
 import io.ashlar.ops.apiclient.RelayMessages;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.EventHistory;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -217,7 +215,7 @@ class RelayTest {
         VolumeRow real = row("a-2");
         WrappedKey key = real.policy().key().orElseThrow();
         VolumeView changed =
-                new VolumeSettingsChange(MetadataRequests.over(admin), "a-2")
+                new VolumeSettingsChange(admin, "a-2")
                         .run(VolumeSettings.NONE.with(VolumeSetting.MIRRORS, 2));
         assertFalse((changed + " " + admin.ask(new Query.ListVolumes())).contains(key.sealed()));
         assertEquals(real.policy().withMirrors(2), row("a-2").policy());
@@ -282,9 +280,7 @@ class RelayTest {
                 .on(Query.ListServers.class)
                 .answer(_ ->
                         new Answer.Servers(List.of(), List.of(), List.of(), Map.of(), stalled));
-        List<Problem> seen =
-                Answers.expect(tenant.ask(new Query.ListServers(true)), Answer.Servers.class)
-                        .problems();
+        List<Problem> seen = tenant.serverDetails().problems();
         assertEquals(List.of("a-1"), seen.stream().map(Problem::subject).toList());
         assertFalse(seen.toString().contains("/disk"));
     }
@@ -316,8 +312,7 @@ class RelayTest {
         api.createWithSnapshot("a-2");
         assertEquals(
                 List.of(row("a-1").id(), row("a-2").id()),
-                new SnapshotPages(
-                                query -> Answers.expect(tenant.ask(query), Answer.Snapshots.class))
+                new SnapshotPages(query -> tenant.ask(query, Answer.Snapshots.class))
                         .all().stream().map(SnapshotRow::volume).toList());
         assertEquals(
                 List.of("a-1", "a-2"),
@@ -420,7 +415,6 @@ class RelayTest {
     }
 
     private List<DrillRow> tenantDrills(Long... jobs) {
-        return Answers.expect(tenant.ask(new Query.ListDrills(List.of(jobs))), Answer.Drills.class)
-                .drills();
+        return tenant.ask(new Query.ListDrills(List.of(jobs)), Answer.Drills.class).drills();
     }
 }

@@ -10,7 +10,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.Map;
@@ -50,7 +49,7 @@ class RenamedVolumesTest {
 
         assertEquals(
                 Map.of(new VolumeId(1), "data", new VolumeId(2), "new"),
-                Answers.volumePages(catalog).all(false).names());
+                catalog.volumePages().all(false).names());
     }
 
     @Test

@@ -10,7 +10,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.backup.BackupRestore;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ class UnrecordedRestoreTest {
         ModelBackups model = new ModelBackups();
         model.create("monday");
         MemoryCluster catalog = MemoryCluster.withTwoVolumes();
-        Map<VolumeId, String> before = Answers.volumePages(catalog).all(false).names();
+        Map<VolumeId, String> before = catalog.volumePages().all(false).names();
         FaultyClient cluster = new FaultyClient(catalog);
         cluster.on(Command.StartRewrite.class).refuse(ErrorCode.WRONG_VERSION, "peer m3");
 
@@ -35,7 +34,7 @@ class UnrecordedRestoreTest {
                         () -> model.beginRestore(cluster, "monday", "new", Optional.empty()));
 
         assertTrue(message.contains("has not begun, because it cannot be recorded"), message);
-        assertEquals(before, Answers.volumePages(catalog).all(false).names());
+        assertEquals(before, catalog.volumePages().all(false).names());
     }
 
     @Test

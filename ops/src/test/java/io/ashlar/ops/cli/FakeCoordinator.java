@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.cluster.Answers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,8 +78,8 @@ final class FakeCoordinator {
     private void serve(VolumeRow volume, int writes) {
         Holder holder = server(kept(extents(volume).getFirst()).getFirst()).process();
         long epoch =
-                Answers.expect(
-                                catalog.submit(new Command.AcquireLease(volume.id(), holder, true)),
+                catalog.submit(
+                                new Command.AcquireLease(volume.id(), holder, true),
                                 Answer.LeaseGranted.class)
                         .epoch();
         List<ExtentCut> cuts = new ArrayList<>();

@@ -31,7 +31,6 @@ import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.Answers;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -189,7 +188,7 @@ final class FakeSite implements MetadataClient {
     }
 
     VolumeView view(String volume) {
-        return Answers.volume(catalog.ask(new Query.ShowVolume(volume)));
+        return catalog.volume(volume);
     }
 
     /** Returns the server of a mirror of the volume's first extent. */

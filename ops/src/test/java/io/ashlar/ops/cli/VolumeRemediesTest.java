@@ -35,7 +35,6 @@ import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.source.VolumeSources;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.SampleRewrites;
 import java.time.Duration;
 import java.util.List;
@@ -100,7 +99,7 @@ class VolumeRemediesTest extends Remedies {
         Advice waiting = finding("explain vm", "no runner serves it");
         assertContains(ashlar(waiting.command("source list")), "waiting");
 
-        VolumeId vm = VolumeSources.list(MetadataRequests.over(site)).getFirst().row().volume();
+        VolumeId vm = VolumeSources.list(site).getFirst().row().volume();
         SourceRow.Claim claim = new SourceRow.Claim(1, id);
         site.submit(new Command.ClaimSource(vm, 0, claim));
         site.submit(
@@ -113,9 +112,7 @@ class VolumeRemediesTest extends Remedies {
         ashlar("source abandon vm --accept-zeros");
         copying.assertGone();
         assertContains(ashlar(1, "source wait vm"), "was abandoned");
-        assertEquals(
-                Set.of(MissingData.LABEL),
-                MetadataRequests.over(site).volume("vm").volume().labels().keySet());
+        assertEquals(Set.of(MissingData.LABEL), site.volume("vm").volume().labels().keySet());
 
         ashlar("volume rename vm partial");
         assertContains(ashlar(1, "source wait partial"), "was abandoned");

@@ -24,7 +24,6 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls;
@@ -508,7 +507,10 @@ class CsiRulesIT {
     }
 
     private static VolumeRow row(LocalCluster cluster, String name) {
-        return Answers.volume(cluster.metadata().ask(new Query.ShowVolume(name, true))).volume();
+        return cluster.metadata()
+                .ask(new Query.ShowVolume(name, true), Answer.Volume.class)
+                .view()
+                .volume();
     }
 
     /** Deletes a volume once the lease of its last client has ended. */
@@ -758,7 +760,7 @@ class CsiRulesIT {
         delete(cluster, controller, "source");
         for (String clone : List.of("first", "second")) {
             backUp(cluster, clone, content, List.of());
-            VolumeView view = Answers.volume(cluster.metadata().ask(new Query.ShowVolume(clone)));
+            VolumeView view = cluster.metadata().volume(clone);
             assertTrue(view.volume().origin().isPresent() && !view.copiesOrigin(), view.toString());
         }
     }

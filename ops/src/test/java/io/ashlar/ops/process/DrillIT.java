@@ -173,9 +173,8 @@ class DrillIT {
 
     private static DrillRow drill(LocalCluster cluster) {
         return Answers.retryWhileUnavailable(() ->
-                        Answers.expect(
-                                cluster.metadata().ask(new Query.ListDrills(List.of())),
-                                Answer.Drills.class))
+                        cluster.metadata()
+                                .ask(new Query.ListDrills(List.of()), Answer.Drills.class))
                 .drills()
                 .getFirst();
     }

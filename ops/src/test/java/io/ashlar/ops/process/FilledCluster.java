@@ -9,7 +9,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -225,18 +224,14 @@ final class FilledCluster implements AutoCloseable {
                 what,
                 LIMIT,
                 () ->
-                        MetadataRequests.over(cluster.metadata())
-                                .ask(new Query.ListServers(true), Answer.Servers.class)
-                                .reports()
-                                .values()
-                                .stream()
+                        cluster.metadata().serverDetails().reports().values().stream()
                                 .flatMap(report -> report.devices().stream())
                                 .toList(),
                 spaces -> spaces.size() == servers.size() && wanted.test(spaces));
     }
 
     List<RewriteRow> rewrites() {
-        return MetadataRequests.over(cluster.metadata())
+        return cluster.metadata()
                 .ask(
                         new Query.ListRewrites(Optional.empty(), Optional.empty()),
                         Answer.Rewrites.class)

@@ -3,8 +3,8 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.VolumeCompression;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,7 +123,7 @@ class MetadataRebuildIT {
             String shown = cluster.ashlar("volume", "show", "second");
             assertTrue(shown.contains("block size\n4096 bytes"), shown);
 
-            MetadataRequests metadata = MetadataRequests.over(cluster.metadata());
+            MetadataClient metadata = cluster.metadata();
             assertEquals(
                     List.of("third"),
                     VOLUMES.stream()

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
@@ -58,10 +57,7 @@ final class Neighbour implements AutoCloseable {
     }
 
     private List<String> snapshots() {
-        return MetadataRequests.over(cluster.metadata())
-                .volume("neighbour")
-                .namedSnapshots()
-                .stream()
+        return cluster.metadata().volume("neighbour").namedSnapshots().stream()
                 .filter(SnapshotRow::taken)
                 .map(SnapshotRow::name)
                 .toList();

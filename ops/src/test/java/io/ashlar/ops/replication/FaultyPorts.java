@@ -1,5 +1,6 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -9,7 +10,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.PointTransfer;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.Writer;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * What a simulated runner sees of both clusters. Anything can happen before and after each call.
  * The planted bugs are here too.
  */
-final class FaultyPorts implements MetadataRequests, RemoteCluster, ReplicaVolumes {
+final class FaultyPorts implements MetadataClient, RemoteCluster, ReplicaVolumes {
 
     /** A defect that the simulation must find. */
     enum Bug {
@@ -65,13 +65,16 @@ final class FaultyPorts implements MetadataRequests, RemoteCluster, ReplicaVolum
     }
 
     @Override
-    public <A extends Answer> A ask(Query query, Class<A> expected) {
-        return faulty(() -> site.ask(query, expected));
+    public Answer ask(Query query) {
+        return faulty(() -> site.ask(query));
     }
 
     @Override
-    public <A extends Answer> A submit(Command command, Class<A> expected) {
-        return faulty(() -> site.submit(planted(command), expected));
+    public void close() {}
+
+    @Override
+    public Answer submit(Command command) {
+        return faulty(() -> site.submit(planted(command)));
     }
 
     private Command planted(Command command) {

@@ -5,6 +5,7 @@ import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
@@ -45,8 +46,6 @@ import io.ashlar.metadata.model.replication.RoleChange;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -67,7 +66,7 @@ import java.util.stream.Stream;
  * A simulated cluster: the real catalog, with one server whose volumes are models. An epoch admits
  * the writers that were published when it began.
  */
-final class ModelSite implements MetadataRequests, ReplicaVolumes {
+final class ModelSite implements MetadataClient, ReplicaVolumes {
     static final String GROUP = "shop";
     static final String REMOTE = "other";
     static final RemoteSettings SETTINGS =
@@ -110,18 +109,20 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
     }
 
     @Override
-    public <A extends Answer> A ask(Query query, Class<A> expected) {
-        return Answers.expect(catalog.ask(query), expected);
+    public Answer ask(Query query) {
+        return catalog.ask(query);
     }
 
     @Override
-    public <A extends Answer> A submit(Command command, Class<A> expected) {
+    public void close() {}
+
+    @Override
+    public Answer submit(Command command) {
         Answer answer = catalog.submit(command);
-        if (answer instanceof Answer.Rejected why) {
-            throw new StorageException(why.code(), why.message());
+        if (!(answer instanceof Answer.Rejected)) {
+            afterCommand.run();
         }
-        afterCommand.run();
-        return expected.cast(answer);
+        return answer;
     }
 
     void setFull(boolean now) {
@@ -512,8 +513,8 @@ final class ModelSite implements MetadataRequests, ReplicaVolumes {
             }
             if (epoch == 0) {
                 epoch =
-                        Answers.expect(
-                                        catalog.submit(new Command.AcquireLease(id, SERVER, true)),
+                        catalog.submit(
+                                        new Command.AcquireLease(id, SERVER, true),
                                         Answer.LeaseGranted.class)
                                 .epoch();
                 admitted = published();

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.action.Tokens;
-import io.ashlar.ops.cluster.Answers;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -35,17 +34,16 @@ record ApiSteps(GroupSteps group) {
     void run(int volumes) throws IOException {
         String prefix = "api-" + Long.toHexString(System.nanoTime()) + "-";
         String secret = UUID.randomUUID().toString();
-        Answers.expect(
-                group.client()
-                        .submit(
-                                new Command.CreateToken(
-                                        prefix + "tenant",
-                                        Tokens.hash(secret),
-                                        Role.VOLUMES,
-                                        prefix,
-                                        new Quota(0, volumes),
-                                        Duration.ofHours(1))),
-                Answer.Tokens.class);
+        group.client()
+                .submit(
+                        new Command.CreateToken(
+                                prefix + "tenant",
+                                Tokens.hash(secret),
+                                Role.VOLUMES,
+                                prefix,
+                                new Quota(0, volumes),
+                                Duration.ofHours(1)),
+                        Answer.Tokens.class);
         Path log = group.processes().directory().resolve("api.log");
         Path launcher = Path.of(group.processes().script()).resolveSibling("bin/ashlar");
         Process api =

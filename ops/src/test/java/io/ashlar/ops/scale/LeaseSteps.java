@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.snapshot.SnapshotCreation;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.PlainClient;
-import io.ashlar.ops.cluster.Answers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ final class LeaseSteps {
     }
 
     private VolumeView view(String name) {
-        return Answers.expect(client.ask(new Query.ShowVolume(name)), Answer.Volume.class).view();
+        return client.ask(new Query.ShowVolume(name), Answer.Volume.class).view();
     }
 
     private String holder(String name) {
@@ -74,8 +73,7 @@ final class LeaseSteps {
 
     /** Attaches volumes at the addresses that {@code ashlar attach} uses, and counts the leases. */
     void spread(int volumes) {
-        List<ServerRow> rows =
-                Answers.expect(client.ask(new Query.ListServers()), Answer.Servers.class).servers();
+        List<ServerRow> rows = client.ask(new Query.ListServers(), Answer.Servers.class).servers();
         Queue<PlainClient> attached = new ConcurrentLinkedQueue<>();
         Timing.atOnce(
                         10,
@@ -220,21 +218,18 @@ final class LeaseSteps {
      */
     private List<Long> createOnAllServers(String name) {
         VolumeView view =
-                Answers.expect(
-                                client.submit(
-                                        new Command.CreateVolume(
-                                                UUID.randomUUID(),
-                                                name,
-                                                EXTENT * Math.ceilDiv(servers.size(), 3),
-                                                EXTENT,
-                                                new VolumePolicy(3, 1))),
+                client.submit(
+                                new Command.CreateVolume(
+                                        UUID.randomUUID(),
+                                        name,
+                                        EXTENT * Math.ceilDiv(servers.size(), 3),
+                                        EXTENT,
+                                        new VolumePolicy(3, 1)),
                                 Answer.Volume.class)
                         .view();
         while (view.servers().size() < servers.size()) {
-            Answers.expect(
-                    client.submit(
-                            new Command.GrowVolume(
-                                    view.volume().id(), view.volume().sizeBytes() + EXTENT)),
+            client.submit(
+                    new Command.GrowVolume(view.volume().id(), view.volume().sizeBytes() + EXTENT),
                     Answer.Volume.class);
             view = view(name);
         }

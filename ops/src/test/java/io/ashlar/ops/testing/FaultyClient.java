@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * A client whose requests a test can observe, refuse, block or answer itself. For example, {@code
  * on(Command.class).times(1).loseReply()}. The newest rule sees a request first. Thread-safe.
  */
-public class FaultyClient implements MetadataClient, ClusterAccess {
+public class FaultyClient implements ClusterAccess {
 
     private final Function<Object, Answer> group;
     private final List<Rule<?>> rules = new CopyOnWriteArrayList<>();
@@ -172,11 +172,6 @@ public class FaultyClient implements MetadataClient, ClusterAccess {
     @Override
     public Answer ask(Query query) {
         return send(query, rules.iterator());
-    }
-
-    @Override
-    public <R> R withClient(Function<MetadataClient, R> work) {
-        return work.apply(this);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.backup;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -25,7 +26,6 @@ import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.KnownBackups;
 import io.ashlar.ops.backup.SnapshotSource;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.tool.IfEnded;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -137,8 +137,7 @@ public final class BackupCreation {
     }
 
     private void take(SnapshotName snapshot) {
-        cluster.withClient(metadata ->
-                new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(snapshot)));
+        new SnapshotCreation(cluster, SNAPSHOT_TIMEOUT).run(List.of(snapshot));
     }
 
     private Backup saveCurrent(SaveOperation operation, String volume) {
@@ -220,7 +219,7 @@ public final class BackupCreation {
 
     /** Reads what a backup of a volume records besides the volume's row. */
     public static BackupDetails details(
-            MetadataRequests metadata,
+            MetadataClient metadata,
             VolumeView view,
             String store,
             BackupOwner owner,

@@ -236,9 +236,8 @@ final class Inheritance {
             cluster.submit(
                     Command.setSchedule(List.of(volume), settings, 0), Answer.Schedules.class);
         } else {
-            cluster.withClient(metadata ->
-                    new ScheduledBackups(metadata)
-                            .set(List.of(volume), settings, schedule.restricted(), warnings));
+            new ScheduledBackups(cluster)
+                    .set(List.of(volume), settings, schedule.restricted(), warnings);
         }
     }
 

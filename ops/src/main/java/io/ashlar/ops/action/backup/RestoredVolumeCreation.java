@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.backup;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -13,7 +14,6 @@ import io.ashlar.ops.action.volume.NewSource;
 import io.ashlar.ops.action.volume.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class RestoredVolumeCreation {
                     ErrorCode.OVER_QUOTA,
                     ErrorCode.WRONG_VERSION);
 
-    private final MetadataRequests cluster;
+    private final MetadataClient cluster;
     private final Backup backup;
     private final Backups.Original saved;
     private final RestoreOptions options;
@@ -46,7 +46,7 @@ final class RestoredVolumeCreation {
     private Optional<NewSource> source = Optional.empty();
 
     RestoredVolumeCreation(
-            MetadataRequests cluster,
+            MetadataClient cluster,
             Backup backup,
             Backups.Original saved,
             RestoreOptions options,

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.rewrite;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -7,7 +8,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,10 +15,10 @@ import java.util.function.UnaryOperator;
 
 /** Records a volume's {@link MissingData}, before any client can read its zeros. Thread-safe. */
 public final class MissingDataLabel {
-    private final MetadataRequests cluster;
+    private final MetadataClient cluster;
     private final VolumeId id;
 
-    public MissingDataLabel(MetadataRequests cluster, VolumeId id) {
+    public MissingDataLabel(MetadataClient cluster, VolumeId id) {
         this.cluster = cluster;
         this.id = id;
     }

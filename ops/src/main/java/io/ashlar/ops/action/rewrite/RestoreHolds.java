@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.rewrite;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -13,7 +14,6 @@ import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.backup.BackupHold;
 import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.StoreActivity;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.tool.IfEnded;
 import io.ashlar.ops.work.Attempt;
 import java.time.Duration;
@@ -58,7 +58,7 @@ public final class RestoreHolds {
     }
 
     /** Returns the restores that have not ended. An earlier metadata leader records none. */
-    public static List<RewriteRow> recorded(MetadataRequests metadata) {
+    public static List<RewriteRow> recorded(MetadataClient metadata) {
         Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
         return Rejections.ifSupported(() -> metadata.ask(all, Answer.Rewrites.class).rows())
                 .orElse(List.of())

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.rewrite;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -20,7 +21,6 @@ import io.ashlar.ops.action.Heartbeats;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.FreeSpace;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Polling;
 import java.time.Duration;
 import java.util.HashMap;
@@ -218,7 +218,7 @@ final class RewriteAttempt implements AutoCloseable {
         Answers.retryWhileUnavailable(() -> send(cluster, next, required));
     }
 
-    private synchronized void report(MetadataRequests metadata) {
+    private synchronized void report(MetadataClient metadata) {
         send(metadata, current(accepted.phase(), accepted.failure()), List.of());
     }
 
@@ -237,7 +237,7 @@ final class RewriteAttempt implements AutoCloseable {
     }
 
     private RewriteProgress send(
-            MetadataRequests metadata, RewriteProgress next, List<Long> required) {
+            MetadataClient metadata, RewriteProgress next, List<Long> required) {
         metadata.submit(
                 new Command.UpdateRewrite(volume.id(), row.attempt(), next, required),
                 Answer.Done.class);

@@ -146,9 +146,7 @@ final class RewriteSpace {
         }
         Polling polling = new Polling();
         while (true) {
-            List<VolumeUsage> usage =
-                    cluster.withClient(
-                            metadata -> SpaceQueries.volumes(metadata, List.of(volume.id())));
+            List<VolumeUsage> usage = SpaceQueries.volumes(cluster, List.of(volume.id()));
             Optional<VolumeUsage.Bytes> bytes =
                     usage.stream().findFirst().flatMap(VolumeUsage::bytes);
             if (usage.isEmpty() || bytes.isPresent() || polling.exceeds(FreeSpace.STEADY)) {

@@ -327,8 +327,7 @@ public final class VolumeRewrite {
         if (wanted == Undo.NONE) {
             return Undo.NONE;
         }
-        cluster.withClient(metadata ->
-                new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(previous(row))));
+        new SnapshotCreation(cluster, SNAPSHOT_TIMEOUT).run(List.of(previous(row)));
         return Undo.SNAPSHOT;
     }
 

@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import java.time.Duration;
 import java.util.Comparator;
@@ -52,8 +51,7 @@ public final class DrillRequests {
                         .mapToLong(row -> row.state().epoch())
                         .findFirst()
                         .orElse(0);
-        Answers.expect(
-                metadata.submit(new Command.RequestDrill(job.id(), epoch)), Answer.Done.class);
+        metadata.submit(new Command.RequestDrill(job.id(), epoch), Answer.Done.class);
         return epoch;
     }
 
@@ -92,7 +90,7 @@ public final class DrillRequests {
     private void requireSuccess(JobRow job, DrillRow row) {
         if (row.state().failures() > 0) {
             String volume =
-                    MetadataRequests.over(metadata).names(job.volumes()).values().stream()
+                    metadata.names(job.volumes()).values().stream()
                             .min(Comparator.naturalOrder())
                             .orElse("VOLUME");
             throw new StorageException(
@@ -118,16 +116,14 @@ public final class DrillRequests {
     }
 
     private Answer.Jobs schedules(JobRow job) {
-        return Answers.retryWhileUnavailable(() ->
-                Answers.expect(metadata.ask(new Query.ListJobs(job.volumes())), Answer.Jobs.class));
+        return Answers.retryWhileUnavailable(
+                () -> metadata.ask(new Query.ListJobs(job.volumes()), Answer.Jobs.class));
     }
 
     private List<DrillRow> drills(List<Long> jobs) {
         return Rejections.ifSupported(() ->
                         Answers.retryWhileUnavailable(() ->
-                                Answers.expect(
-                                        metadata.ask(new Query.ListDrills(jobs)),
-                                        Answer.Drills.class)))
+                                metadata.ask(new Query.ListDrills(jobs), Answer.Drills.class)))
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.WRONG_VERSION,

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.schedule;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -10,7 +11,6 @@ import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.SelectorStatus;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ public record ScheduleChange(
     }
 
     /** Returns the schedules that a change for these volumes may concern. */
-    public static List<ScheduleSettings> ofVolumes(MetadataRequests cluster, List<String> volumes) {
+    public static List<ScheduleSettings> ofVolumes(MetadataClient cluster, List<String> volumes) {
         return volumes.stream()
                 .limit(1)
                 .flatMap(name -> cluster.findView(new Query.ShowVolume(name)).stream())
@@ -125,7 +125,7 @@ public record ScheduleChange(
 
     /** Returns the settings of the selectors with exactly these labels. */
     public static List<ScheduleSettings> ofSelectors(
-            MetadataRequests cluster, Map<String, String> labels) {
+            MetadataClient cluster, Map<String, String> labels) {
         return cluster
                 .ask(new Query.ListSelectors(false), Answer.Selectors.class)
                 .selectors()

@@ -21,7 +21,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.volume.VolumeLabels;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.DrillsReport;
@@ -48,12 +47,12 @@ public final class ScheduleSelectors {
     private static final int MAX_STEPS = 1000;
 
     private final MetadataClient metadata;
-    private final MetadataRequests cluster;
+    private final MetadataClient cluster;
     private final boolean backups;
 
     private ScheduleSelectors(MetadataClient metadata, boolean backups) {
         this.metadata = metadata;
-        this.cluster = MetadataRequests.over(metadata);
+        this.cluster = metadata;
         this.backups = backups;
     }
 

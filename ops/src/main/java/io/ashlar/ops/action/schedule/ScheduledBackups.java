@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.DrillsReport;
@@ -64,9 +63,8 @@ public final class ScheduledBackups {
         JobRow job = accept(answer).jobs().getFirst();
         if (protect
                 && Rejections.ifSupported(() ->
-                                Answers.expect(
-                                        metadata.submit(new Command.ProtectJob(job.id())),
-                                        Answer.Done.class))
+                                metadata.submit(
+                                        new Command.ProtectJob(job.id()), Answer.Done.class))
                         .isEmpty()) {
             warnings.accept(
                     "API tenants can still remove backup schedule "
@@ -92,16 +90,14 @@ public final class ScheduledBackups {
                         .toList();
         return DrillsReport.ofSchedules(
                 metadata,
-                MetadataRequests.over(metadata)
-                        .names(
-                                jobs.stream().flatMap(job -> job.volumes().stream()).toList(),
-                                volumes),
+                metadata.names(
+                        jobs.stream().flatMap(job -> job.volumes().stream()).toList(), volumes),
                 new Answer.Jobs(jobs, all.runners(), List.of(), all.nowMillis()));
     }
 
     public DoneReport remove(List<String> volumes, Optional<String> store) {
         for (JobRow job : find(volumes, store, true)) {
-            Answers.expect(metadata.submit(new Command.RemoveJob(job.id())), Answer.Done.class);
+            metadata.submit(new Command.RemoveJob(job.id()), Answer.Done.class);
         }
         return new DoneReport("unscheduled", String.join(",", volumes));
     }
@@ -124,9 +120,8 @@ public final class ScheduledBackups {
                     "no runner is alive: start 'ashlar runner', or use 'ashlar backup create'");
         }
         for (JobRow job : jobs) {
-            Answers.expect(
-                    metadata.submit(new Command.RequestJob(job.id(), job.state().epoch())),
-                    Answer.Done.class);
+            metadata.submit(
+                    new Command.RequestJob(job.id(), job.state().epoch()), Answer.Done.class);
         }
         if (wait.enabled()) {
             jobs.forEach(job -> await(job, wait));
@@ -195,10 +190,7 @@ public final class ScheduledBackups {
         List<VolumeId> ids =
                 volumes.stream()
                         .distinct()
-                        .map(name ->
-                                Answers.volume(metadata.ask(new Query.ShowVolume(name)))
-                                        .volume()
-                                        .id())
+                        .map(name -> metadata.volume(name).volume().id())
                         .toList();
         List<JobRow> found =
                 jobs(ids).jobs().stream()
@@ -226,8 +218,7 @@ public final class ScheduledBackups {
         List<JobRow> jobs = all.jobs().stream().filter(job -> ids.contains(job.id())).toList();
         return DrillsReport.ofSchedules(
                 metadata,
-                MetadataRequests.over(metadata)
-                        .names(jobs.stream().flatMap(job -> job.volumes().stream()).toList()),
+                metadata.names(jobs.stream().flatMap(job -> job.volumes().stream()).toList()),
                 new Answer.Jobs(jobs, all.runners(), List.of(), all.nowMillis()));
     }
 

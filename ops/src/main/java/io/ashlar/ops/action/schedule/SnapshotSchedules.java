@@ -47,7 +47,7 @@ public final class SnapshotSchedules {
         Command command = Command.setSchedule(volumes, settings, 0);
         List<ScheduleRow> rows = cluster.submit(command, Answer.Schedules.class).schedules();
         Map<VolumeId, String> names = cluster.names(rows.getFirst().volumes());
-        return cluster.withClient(metadata -> SnapshotSchedulesReport.of(metadata, names, rows));
+        return SnapshotSchedulesReport.of(cluster, names, rows);
     }
 
     private List<ScheduleRow> all() {

@@ -1,20 +1,20 @@
 package io.ashlar.ops.action.server;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Optional;
 
 /** Changes the class of a device. Mirrors that need its previous class then move elsewhere. */
 public final class DeviceClassChange {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
 
-    public DeviceClassChange(MetadataRequests metadata) {
+    public DeviceClassChange(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

@@ -1,11 +1,11 @@
 package io.ashlar.ops.action.server;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerState;
@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.volume.VolumeLookup;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.explain.Conditions;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,8 +36,7 @@ public final class LastCopies {
      * usable one or only ones with unreadable blocks. That includes the deleted volumes that are
      * kept, and that have no name.
      */
-    public static List<String> find(
-            MetadataRequests metadata, ServerId server, Set<DeviceId> kept) {
+    public static List<String> find(MetadataClient metadata, ServerId server, Set<DeviceId> kept) {
         Answer.Servers known = metadata.ask(new Query.ListServers(), Answer.Servers.class);
         Set<DeviceId> usable = new HashSet<>(kept);
         for (DeviceRow device : known.devices()) {
@@ -47,14 +45,13 @@ public final class LastCopies {
             }
         }
         Set<VolumeId> volumes = new LinkedHashSet<>();
-        new VolumePages(query -> metadata.ask(query, Answer.Volumes.class))
+        metadata.volumePages()
                 .withRetained()
                 .all(false)
                 .volumes()
                 .forEach(row -> volumes.add(row.id()));
         new VolumeLookup(metadata).withoutName().forEach(view -> volumes.add(view.volume().id()));
-        Map<VolumeId, VolumeCondition> conditions =
-                Conditions.of(query -> metadata.ask(query, Answer.class), List.copyOf(volumes));
+        Map<VolumeId, VolumeCondition> conditions = Conditions.of(metadata, List.copyOf(volumes));
         List<String> names = new ArrayList<>();
         for (VolumeId id : volumes) {
             Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(id));

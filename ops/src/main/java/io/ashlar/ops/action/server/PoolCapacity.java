@@ -31,8 +31,7 @@ public final class PoolCapacity {
                                 VolumeSetting.DEVICE_CLASS,
                                 deviceClass.isEmpty() ? DeviceClass.ANY : deviceClass)
                         .applyTo(VolumeSettings.DEFAULT_POLICY);
-        Answer.Servers servers =
-                Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
+        Answer.Servers servers = metadata.serverDetails();
         Optional<Long> free =
                 FreeCapacity.writableBytes(
                         servers, policy.withMirrors(copiesWritten(servers, policy)));

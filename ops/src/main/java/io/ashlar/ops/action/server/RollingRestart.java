@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.server;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -12,7 +13,6 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.action.server.ClusterUnits.Instance;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Polling;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.systemd.Unit;
@@ -32,7 +32,7 @@ public final class RollingRestart {
     private static final Duration MAINTENANCE = Duration.ofHours(1);
 
     private final ClusterUnits units;
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final Supplier<List<PeerState>> peers;
     private final Check check;
     private final List<Warning> warnings = new ArrayList<>();
@@ -42,7 +42,7 @@ public final class RollingRestart {
      */
     public RollingRestart(
             ClusterUnits units,
-            MetadataRequests metadata,
+            MetadataClient metadata,
             Supplier<List<PeerState>> peers,
             Check check) {
         this.units = units;

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.server;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -18,7 +19,6 @@ import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.Strength;
 import io.ashlar.ops.action.volume.BlockedCopies;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Polling;
 import io.ashlar.ops.report.MaintenanceReport;
 import io.ashlar.ops.report.Warning;
@@ -49,13 +49,13 @@ public final class ServerMaintenance {
     /** How long to wait for the metadata peers' states. Only a frozen peer uses all of it. */
     private static final long PEER_TIMEOUT_SECONDS = 5;
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final ServerId server;
     private final Duration timeout;
     private final Polling polling = new Polling();
 
     /** Prepares one operation, which waits at most {@code timeout} in total. */
-    public ServerMaintenance(MetadataRequests metadata, ServerId server, Duration timeout) {
+    public ServerMaintenance(MetadataClient metadata, ServerId server, Duration timeout) {
         this.metadata = metadata;
         this.server = server;
         this.timeout = timeout;
@@ -63,7 +63,7 @@ public final class ServerMaintenance {
 
     /** Waits for a probe of the metadata peers, and returns the states of the group's members. */
     public static List<PeerState> memberStates(
-            Function<Duration, List<PeerState>> probe, MetadataRequests metadata) {
+            Function<Duration, List<PeerState>> probe, MetadataClient metadata) {
         List<HostPort> members =
                 metadata.ask(new Query.ShowStatus(true), Answer.Status.class).peers().stream()
                         .map(PeerAddress::addressOf)

@@ -34,7 +34,6 @@ public final class ServerRetirement {
     }
 
     private Answer.Done submit(Command command) {
-        return cluster.withClient(
-                metadata -> Answers.submitWhenReady(metadata, command, Answer.Done.class));
+        return Answers.submitWhenReady(cluster, command, Answer.Done.class);
     }
 }

@@ -25,8 +25,6 @@ import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.PartialFailure;
 import io.ashlar.ops.action.volume.VolumeLookup;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Polling;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.ResumeReport;
@@ -147,11 +145,11 @@ public final class SiteResume {
 
     private void find() {
         List<VolumeView> views = new ArrayList<>();
-        MetadataRequests cluster = MetadataRequests.over(metadata);
+        MetadataClient cluster = metadata;
         VolumeSelection unavailable =
                 new VolumeSelection("", Optional.of(VolumeState.UNAVAILABLE), "", 0);
         for (VolumeRow row :
-                Answers.volumePages(metadata).withRetained().all(true, unavailable).volumes()) {
+                metadata.volumePages().withRetained().all(true, unavailable).volumes()) {
             cluster.findView(new Query.ReadVolume(row.id()))
                     .filter(VolumeReference::hasName)
                     .ifPresent(views::add);
@@ -290,8 +288,7 @@ public final class SiteResume {
      * about.
      */
     private void checkStillReachable(Waiting volume) {
-        Answer.Servers servers =
-                Answers.expect(metadata.ask(new Query.ListServers(false)), Answer.Servers.class);
+        Answer.Servers servers = metadata.ask(new Query.ListServers(false), Answer.Servers.class);
         for (LocationRow at : volume.view.locations().values()) {
             if (volume.suspects.contains(at.mirror()) && !isOnline(servers, at)) {
                 throw new StorageException(
@@ -315,16 +312,15 @@ public final class SiteResume {
         for (ExtentRow extent : extents(volume)) {
             MirrorId member =
                     extent.inSync().stream().filter(kept::contains).findFirst().orElseThrow();
-            Answers.expect(
-                    metadata.submit(
-                            new Command.ResumeInSync(
-                                    new Command.OverrideInSync(
-                                            extent.id(),
-                                            extent.setVersion(),
-                                            member,
-                                            operator,
-                                            REASON,
-                                            System.currentTimeMillis()))),
+            metadata.submit(
+                    new Command.ResumeInSync(
+                            new Command.OverrideInSync(
+                                    extent.id(),
+                                    extent.setVersion(),
+                                    member,
+                                    operator,
+                                    REASON,
+                                    System.currentTimeMillis())),
                     Answer.Done.class);
         }
     }
@@ -335,7 +331,7 @@ public final class SiteResume {
         if (others.stream().anyMatch(other -> other.name().equals(name))) {
             return;
         }
-        MetadataRequests cluster = MetadataRequests.over(metadata);
+        MetadataClient cluster = metadata;
         Polling polling = new Polling();
         while (cluster.findView(new Query.ReadVolume(volume.view.volume().id()))
                 .filter(view -> view.extents().stream().anyMatch(ExtentRow::overridden))
@@ -351,6 +347,6 @@ public final class SiteResume {
     }
 
     private Answer.Servers servers() {
-        return Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
+        return metadata.serverDetails();
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.snapshot;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
@@ -9,7 +10,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +19,9 @@ import java.util.Set;
 public final class LabelledSnapshots {
     private static final int PAGE = 1000;
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
 
-    public LabelledSnapshots(MetadataRequests metadata) {
+    public LabelledSnapshots(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

@@ -186,7 +186,7 @@ public final class SnapshotCreation {
     }
 
     private VolumeView volumeOf(SnapshotRow snapshot) {
-        return Answers.volume(metadata.ask(new Query.ReadVolume(snapshot.volume())));
+        return metadata.ask(new Query.ReadVolume(snapshot.volume()), Answer.Volume.class).view();
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.ashlar.ops.action.snapshot;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.ops.action.Heartbeats;
-import io.ashlar.ops.cluster.MetadataRequests;
 
 /**
  * Deletes a snapshot. If a process that held it was killed just now, this waits until its
@@ -12,9 +12,9 @@ import io.ashlar.ops.cluster.MetadataRequests;
  */
 public final class SnapshotDeletion {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
 
-    public SnapshotDeletion(MetadataRequests metadata) {
+    public SnapshotDeletion(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

@@ -56,8 +56,7 @@ public final class StableRead {
 
     private void take(SnapshotName name) {
         try {
-            cluster.withClient(metadata ->
-                    new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(name)));
+            new SnapshotCreation(cluster, SNAPSHOT_TIMEOUT).run(List.of(name));
         } catch (StorageException e) {
             if (e.code() == ErrorCode.NOT_FOUND) {
                 throw e;

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.source;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -26,7 +27,6 @@ import io.ashlar.ops.action.rewrite.RestoreHolds;
 import io.ashlar.ops.action.volume.BlockedCopies;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.BackupHold;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Polling;
 import io.ashlar.ops.cluster.Wait;
 import java.time.Duration;
@@ -51,7 +51,7 @@ public final class VolumeSources {
     }
 
     /** Lists all sources. An earlier metadata leader has none. */
-    public static List<SourceStatus> list(MetadataRequests metadata) {
+    public static List<SourceStatus> list(MetadataClient metadata) {
         return ask(metadata, Optional.empty());
     }
 
@@ -60,7 +60,7 @@ public final class VolumeSources {
         return ask(cluster, Optional.of(volume)).stream().findFirst();
     }
 
-    private static List<SourceStatus> ask(MetadataRequests metadata, Optional<VolumeId> volume) {
+    private static List<SourceStatus> ask(MetadataClient metadata, Optional<VolumeId> volume) {
         return Rejections.ifSupported(() ->
                         metadata.ask(new Query.ListSources(volume), Answer.Sources.class).sources())
                 .orElse(List.of());
@@ -187,10 +187,7 @@ public final class VolumeSources {
         String shown = "";
         try {
             while (view.volume().hasSource()) {
-                new BlockedCopies(
-                                cluster,
-                                cluster.ask(new Query.ListServers(true), Answer.Servers.class))
-                        .checkVolume(view);
+                new BlockedCopies(cluster, cluster.serverDetails()).checkVolume(view);
                 for (SourceStatus source : find(id).stream().toList()) {
                     String failure = source.row().progress().failure();
                     if (failure.isEmpty()) {

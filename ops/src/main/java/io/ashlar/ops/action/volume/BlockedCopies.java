@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ExtentId;
@@ -12,7 +13,6 @@ import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -24,12 +24,12 @@ import java.util.stream.Stream;
  */
 public final class BlockedCopies {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final List<UnreadableRange> ranges;
     private final List<Problem> stalled;
 
     /** Takes the ranges from a list of servers that includes their reports. */
-    public BlockedCopies(MetadataRequests metadata, Answer.Servers servers) {
+    public BlockedCopies(MetadataClient metadata, Answer.Servers servers) {
         this.metadata = metadata;
         this.stalled =
                 servers.problems().stream()
@@ -41,11 +41,9 @@ public final class BlockedCopies {
                         .toList();
     }
 
-    public static BlockedCopies read(MetadataRequests metadata) {
+    public static BlockedCopies read(MetadataClient metadata) {
         return new BlockedCopies(
-                metadata,
-                Answers.retryWhileUnavailable(
-                        () -> metadata.ask(new Query.ListServers(true), Answer.Servers.class)));
+                metadata, Answers.retryWhileUnavailable(() -> metadata.serverDetails()));
     }
 
     /**

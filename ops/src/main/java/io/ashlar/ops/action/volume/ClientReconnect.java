@@ -5,7 +5,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.DoneReport;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -52,6 +51,6 @@ public final class ClientReconnect {
     }
 
     private Answer.Reconnect ask(Query query) {
-        return Answers.expect(metadata.ask(query), Answer.Reconnect.class);
+        return metadata.ask(query, Answer.Reconnect.class);
     }
 }

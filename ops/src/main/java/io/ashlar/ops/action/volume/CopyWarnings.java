@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Labels;
@@ -8,7 +9,6 @@ import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class CopyWarnings {
      * Returns the warnings for a new clone, which has neither the labels nor the schedules of its
      * parent.
      */
-    public static List<String> ofClone(MetadataRequests metadata, VolumeRow parent, String clone) {
+    public static List<String> ofClone(MetadataClient metadata, VolumeRow parent, String clone) {
         List<String> all = new ArrayList<>();
         CopyWarnings lacks = new CopyWarnings(clone, parent.name(), all::add);
         String reason = "it is a clone";

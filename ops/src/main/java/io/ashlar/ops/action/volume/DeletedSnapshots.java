@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.DeletedSnapshotsReport;
 import io.ashlar.ops.report.DeletedVolumesReport;
 import java.time.Instant;
@@ -33,19 +32,19 @@ import java.util.TreeSet;
  */
 public final class DeletedSnapshots {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final Map<VolumeId, Optional<VolumeView>> parents = new HashMap<>();
     private final Map<SnapshotKey, List<String>> users = new TreeMap<>();
     private final Set<VolumeId> retained = new TreeSet<>();
     private final Map<VolumeId, RecoverableVolume> recoverable = new HashMap<>();
 
-    private DeletedSnapshots(MetadataRequests metadata) {
+    private DeletedSnapshots(MetadataClient metadata) {
         this.metadata = metadata;
     }
 
     /** Lists those of all volumes, or of the existing and deleted volumes with this name. */
     public static DeletedSnapshotsReport list(MetadataClient metadata, Optional<String> volume) {
-        DeletedSnapshots found = new DeletedSnapshots(MetadataRequests.over(metadata));
+        DeletedSnapshots found = new DeletedSnapshots(metadata);
         found.followClones();
         return new DeletedSnapshotsReport(
                 found.users.keySet().stream()
@@ -59,7 +58,7 @@ public final class DeletedSnapshots {
      * for clones of them.
      */
     public static DeletedVolumesReport volumes(MetadataClient metadata) {
-        DeletedSnapshots found = new DeletedSnapshots(MetadataRequests.over(metadata));
+        DeletedSnapshots found = new DeletedSnapshots(metadata);
         return new DeletedVolumesReport(
                 found.findVolumes().stream()
                         .map(found::describe)
@@ -68,7 +67,7 @@ public final class DeletedSnapshots {
     }
 
     /** Reads the volumes that {@link #volumes} lists. */
-    static List<VolumeView> keptVolumes(MetadataRequests metadata) {
+    static List<VolumeView> keptVolumes(MetadataClient metadata) {
         return new DeletedSnapshots(metadata).findVolumes();
     }
 
@@ -101,7 +100,7 @@ public final class DeletedSnapshots {
 
     private void followClones() {
         Map<VolumeId, String> names = new HashMap<>();
-        VolumePages volumes = new VolumePages(query -> metadata.ask(query, Answer.Volumes.class));
+        VolumePages volumes = metadata.volumePages();
         for (VolumeRow row : volumes.withRetained().all(false).volumes()) {
             names.put(row.id(), row.name());
             if (row.deleted()) {

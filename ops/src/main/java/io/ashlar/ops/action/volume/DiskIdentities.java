@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -9,14 +10,13 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.IdentityRow;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Optional;
 
 /** Reads and sets the identities by which NVMe hosts mount volumes. */
 public final class DiskIdentities {
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
 
-    public DiskIdentities(MetadataRequests metadata) {
+    public DiskIdentities(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.id.MachineNqn;
 import io.ashlar.common.id.SnapshotName;
@@ -8,7 +9,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Optional;
 
 /** Applies a host's volume patterns to NVMe, where access comes from publications. */
@@ -21,7 +21,7 @@ public final class HostRights {
      * after the patterns are stored, so that no such publication is added meanwhile. It can be
      * repeated.
      */
-    public static void endForbiddenPublications(MetadataRequests metadata, Machine host) {
+    public static void endForbiddenPublications(MetadataClient metadata, Machine host) {
         String nqn = MachineNqn.of(host.name());
         for (PublishedSubsystem published :
                 metadata.ask(new Query.ListPublished(nqn), Answer.Published.class).subsystems()) {

@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,10 +44,11 @@ public final class KeyRewrap {
     private VolumeRow encrypted(String name) {
         VolumeRow row =
                 VolumeReference.parse(name).isPresent()
-                        ? new RecoverableVolumes(MetadataRequests.over(metadata)).get(name).row()
-                        : Answers.volume(
-                                        metadata.ask(
-                                                new Query.ShowVolume(name, /* retained= */ true)))
+                        ? new RecoverableVolumes(metadata).get(name).row()
+                        : metadata.ask(
+                                        new Query.ShowVolume(name, /* retained= */ true),
+                                        Answer.Volume.class)
+                                .view()
                                 .volume();
         if (row.policy().key().isEmpty()) {
             throw new StorageException(
@@ -77,7 +77,7 @@ public final class KeyRewrap {
         // deletion nor an undelete hides a volume.
         Map<VolumeId, VolumeRow> all = new LinkedHashMap<>();
         addRecoverable(all);
-        Answers.volumePages(metadata)
+        metadata.volumePages()
                 .withRetained()
                 .all(false)
                 .volumes()
@@ -93,7 +93,7 @@ public final class KeyRewrap {
     }
 
     private void addRecoverable(Map<VolumeId, VolumeRow> to) {
-        new RecoverableVolumes(MetadataRequests.over(metadata))
+        new RecoverableVolumes(metadata)
                 .list("")
                 .forEach(each -> to.put(each.row().id(), each.row()));
     }

@@ -1,12 +1,12 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.FreeSpace;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.source.CompressedSize;
 import io.ashlar.ops.source.SourceImage;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class NewSource {
      * compression is estimated only if the plain size does not fit.
      */
     VolumeView create(
-            MetadataRequests cluster,
+            MetadataClient cluster,
             Command creation,
             long extentBytes,
             boolean compressed,

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -10,7 +11,6 @@ import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,9 +23,9 @@ public final class RecoverableVolumes {
     /** The maximum number of volumes that a message names. */
     private static final int MAX_NAMED = 8;
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
 
-    public RecoverableVolumes(MetadataRequests metadata) {
+    public RecoverableVolumes(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

@@ -12,7 +12,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.snapshot.SnapshotCreation;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -102,8 +101,7 @@ public final class VolumeClone {
     }
 
     private List<SnapshotRow> snapshots() {
-        return MetadataRequests.over(metadata)
-                .findView(new Query.ShowVolume(source, /* retained= */ true))
+        return metadata.findView(new Query.ShowVolume(source, /* retained= */ true))
                 .map(VolumeView::namedSnapshots)
                 .orElse(List.of());
     }

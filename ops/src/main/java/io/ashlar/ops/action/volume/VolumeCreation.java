@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.crypt.WrappedKey;
@@ -17,7 +18,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +34,12 @@ import java.util.function.Supplier;
  */
 public final class VolumeCreation {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final VolumeSettings given;
     private final Map<String, String> labels;
     private Optional<NewSource> source = Optional.empty();
 
-    public VolumeCreation(MetadataRequests metadata) {
+    public VolumeCreation(MetadataClient metadata) {
         this(metadata, VolumeSettings.NONE, Map.of());
     }
 
@@ -48,7 +48,7 @@ public final class VolumeCreation {
      * call's policy.
      */
     public VolumeCreation(
-            MetadataRequests metadata, VolumeSettings given, Map<String, String> labels) {
+            MetadataClient metadata, VolumeSettings given, Map<String, String> labels) {
         this.metadata = metadata;
         this.given = given;
         this.labels = new TreeMap<>(labels);

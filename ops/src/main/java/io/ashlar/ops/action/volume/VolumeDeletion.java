@@ -16,7 +16,6 @@ import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.Heartbeats;
 import io.ashlar.ops.action.rewrite.RestoreHolds;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +78,7 @@ public final class VolumeDeletion {
      * Deletes a volume that an operation has created and no user has received. It is not kept for
      * the undelete period, unless the operation runs with a token that may not purge.
      */
-    public static void discard(MetadataRequests metadata, DeleteVolume command) {
+    public static void discard(MetadataClient metadata, DeleteVolume command) {
         try {
             metadata.submit(new Command.DeletePermanently(command), Answer.Done.class);
         } catch (StorageException e) {
@@ -91,7 +90,7 @@ public final class VolumeDeletion {
     }
 
     /** Whether a volume has delete protection. */
-    public static boolean isProtected(MetadataRequests metadata, VolumeId volume) {
+    public static boolean isProtected(MetadataClient metadata, VolumeId volume) {
         return VolumeSettings.parse(metadata.storedSettings(volume))
                 .isSet(VolumeSetting.DELETE_PROTECTION);
     }

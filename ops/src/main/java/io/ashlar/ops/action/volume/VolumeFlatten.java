@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -11,7 +12,6 @@ import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Progress;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Polling;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,10 +19,10 @@ import java.util.Optional;
 /** Makes a clone independent of its parent snapshot. */
 public final class VolumeFlatten {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final String name;
 
-    public VolumeFlatten(MetadataRequests metadata, String name) {
+    public VolumeFlatten(MetadataClient metadata, String name) {
         this.metadata = metadata;
         this.name = name;
     }
@@ -47,8 +47,7 @@ public final class VolumeFlatten {
         boolean waited = false;
         try {
             while (view.volume().origin().isPresent()) {
-                Answer.Servers servers =
-                        metadata.ask(new Query.ListServers(true), Answer.Servers.class);
+                Answer.Servers servers = metadata.serverDetails();
                 new BlockedCopies(metadata, servers).checkVolume(view);
                 long left = leftBytes(servers);
                 total = Math.max(total, left);

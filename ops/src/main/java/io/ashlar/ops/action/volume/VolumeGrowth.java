@@ -1,13 +1,11 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.CoordinatorRefresh;
-import io.ashlar.ops.cluster.MetadataRequests;
 
 /** Grows a volume and waits until its coordinator serves the new size. */
 public final class VolumeGrowth {
@@ -25,9 +23,10 @@ public final class VolumeGrowth {
      * that they see the new size when they reconnect.
      */
     public VolumeView run(long sizeBytes, boolean reconnect) {
-        VolumeId id = Answers.volume(metadata.ask(new Query.ShowVolume(volume))).volume().id();
-        VolumeView grown = Answers.volume(metadata.submit(new Command.GrowVolume(id, sizeBytes)));
-        VolumeView served = CoordinatorRefresh.await(MetadataRequests.over(metadata), grown);
+        VolumeId id = metadata.volume(volume).volume().id();
+        VolumeView grown =
+                metadata.submit(new Command.GrowVolume(id, sizeBytes), Answer.Volume.class).view();
+        VolumeView served = CoordinatorRefresh.await(metadata, grown);
         if (reconnect) {
             new ClientReconnect(metadata, volume).run();
         }

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Lease;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.HandoverReport;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,8 +40,7 @@ public final class VolumeHandover {
     public HandoverReport run(Optional<ServerId> to) {
         long startNanos = System.nanoTime();
         Answer.Handover wanted =
-                Answers.expect(
-                        metadata.ask(new Query.WantHandover(volume, to)), Answer.Handover.class);
+                metadata.ask(new Query.WantHandover(volume, to), Answer.Handover.class);
         if (wanted.from().equals(wanted.to())) {
             return report(wanted, wanted.epoch(), startNanos);
         }
@@ -83,8 +81,7 @@ public final class VolumeHandover {
     }
 
     private Lease lease(Answer.Handover wanted) {
-        return Answers.expect(
-                        metadata.ask(new Query.ReadVolume(wanted.volume())), Answer.Volume.class)
+        return metadata.ask(new Query.ReadVolume(wanted.volume()), Answer.Volume.class)
                 .view()
                 .volume()
                 .lease();

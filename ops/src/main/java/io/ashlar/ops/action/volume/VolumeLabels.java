@@ -13,8 +13,6 @@ import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,22 +39,18 @@ public final class VolumeLabels {
         Set<String> toRemove = new HashSet<>(remove);
         for (SystemLabel label :
                 SystemLabel.among(Stream.concat(set.keySet().stream(), remove.stream()).toList())) {
-            String current =
-                    MetadataRequests.over(metadata)
-                            .volume(volume)
-                            .volume()
-                            .labels()
-                            .get(label.key());
+            String current = metadata.volume(volume).volume().labels().get(label.key());
             if (!Objects.equals(toSet.remove(label.key()), current)
                     || (toRemove.remove(label.key()) && current != null)) {
                 throw label.refusal();
             }
         }
-        return Answers.volume(metadata.submit(new Command.SetLabels(volume, toSet, toRemove)));
+        return metadata.submit(new Command.SetLabels(volume, toSet, toRemove), Answer.Volume.class)
+                .view();
     }
 
     /** Refuses compression if the leader would store it as an ordinary label. */
-    static void requireSupport(MetadataRequests metadata, Map<String, String> labels) {
+    static void requireSupport(MetadataClient metadata, Map<String, String> labels) {
         if (VolumeCompression.of(labels) == VolumeCompression.ZSTD
                 && Rejections.ifSupported(() ->
                                 metadata.ask(
@@ -71,8 +65,7 @@ public final class VolumeLabels {
 
     /** Returns a reader that lists only the volumes that have all these labels. */
     public VolumePages having(Map<String, String> labels) {
-        return new VolumePages(
-                query -> having(labels, Answers.expect(metadata.ask(query), Answer.Volumes.class)));
+        return new VolumePages(query -> having(labels, metadata.ask(query, Answer.Volumes.class)));
     }
 
     private static Answer.Volumes having(Map<String, String> labels, Answer.Volumes page) {

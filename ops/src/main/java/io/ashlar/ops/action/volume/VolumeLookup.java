@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -10,7 +11,6 @@ import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
  */
 public final class VolumeLookup {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
 
-    public VolumeLookup(MetadataRequests metadata) {
+    public VolumeLookup(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

@@ -21,7 +21,6 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Polling;
 import io.ashlar.ops.report.OverrideReport;
 import java.time.Duration;
@@ -61,10 +60,7 @@ public final class VolumeOverride {
     /** Says which blocks the mirror lacks, if its server has reported that it lacks any. */
     public Optional<String> defect() {
         VolumeView view = view();
-        return Answers.expect(metadata.ask(new ListServers(true)), Answer.Servers.class)
-                .reports()
-                .values()
-                .stream()
+        return metadata.serverDetails().reports().values().stream()
                 .flatMap(report -> report.load().check().stream())
                 .flatMap(check -> Stream.ofNullable(check.candidates().get(chosen)))
                 .flatMap(content -> content.defect(view.volume()).stream())
@@ -78,8 +74,9 @@ public final class VolumeOverride {
     public Optional<String> replica() {
         return Optional.ofNullable(view().volume().labels().get(ReplicationRow.LABEL))
                 .flatMap(group ->
-                        Answers.expect(
-                                        metadata.ask(new Query.ListReplications(group, "", 1)),
+                        metadata
+                                .ask(
+                                        new Query.ListReplications(group, "", 1),
                                         Answer.Replications.class)
                                 .groups()
                                 .stream()
@@ -132,7 +129,7 @@ public final class VolumeOverride {
     }
 
     private VolumeView view() {
-        return new VolumeLookup(MetadataRequests.over(metadata)).get(volume);
+        return new VolumeLookup(metadata).get(volume);
     }
 
     private ExtentRow extent(VolumeView view) {
@@ -151,9 +148,7 @@ public final class VolumeOverride {
 
     private OverrideReport report(VolumeView view, ExtentRow extent, boolean done) {
         Map<DeviceId, DeviceRow> devices =
-                Answers.expect(metadata.ask(new ListServers()), Answer.Servers.class)
-                        .devices()
-                        .stream()
+                metadata.ask(new ListServers(), Answer.Servers.class).devices().stream()
                         .collect(Collectors.toMap(DeviceRow::id, Function.identity()));
         boolean member = extent.current().contains(chosen);
         List<OverrideReport.Mirror> mirrors = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -20,7 +21,6 @@ import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.CoordinatorRefresh;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.HostPublicationReport;
 import io.ashlar.ops.report.NbdExportReport;
@@ -50,15 +50,15 @@ public final class VolumePublication {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final String volume;
     private final boolean replacesOthers;
 
-    public VolumePublication(MetadataRequests metadata, String volume) {
+    public VolumePublication(MetadataClient metadata, String volume) {
         this(metadata, volume, false);
     }
 
-    private VolumePublication(MetadataRequests metadata, String volume, boolean replacesOthers) {
+    private VolumePublication(MetadataClient metadata, String volume, boolean replacesOthers) {
         this.metadata = metadata;
         this.volume = volume;
         this.replacesOthers = replacesOthers;
@@ -188,7 +188,7 @@ public final class VolumePublication {
     }
 
     private List<HostPublicationReport> hosts(VolumeView view, List<ServerRow> servers) {
-        ClusterId cluster = metadata.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
+        ClusterId cluster = metadata.clusterId();
         return NvmeReport.of(
                         cluster,
                         view,
@@ -220,9 +220,7 @@ public final class VolumePublication {
 
     /** Does not refuse the publication, so that read-only pods can start during an upgrade. */
     private void warnIfNotEnforced(String node) {
-        List<String> old =
-                metadata.ask(new Query.ListServers(true), Answer.Servers.class)
-                        .below(ServerReport.READ_ONLY_PUBLICATIONS);
+        List<String> old = metadata.serverDetails().below(ServerReport.READ_ONLY_PUBLICATIONS);
         if (!old.isEmpty()) {
             LOG.warn(
                     "volume '{}' is published read-only to {}, but only the node enforces that until these servers are upgraded: {}",

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Command;
@@ -7,8 +8,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Optional;
 
 /** Renames a volume. Its clients stay attached. */
@@ -21,7 +20,8 @@ public final class VolumeRename {
 
     /** See {@link Command.RenameVolume}. */
     public VolumeView run(String name, String newName, boolean force) {
-        return Answers.volume(metadata.submit(new Command.RenameVolume(name, newName, force)));
+        return metadata.submit(new Command.RenameVolume(name, newName, force), Answer.Volume.class)
+                .view();
     }
 
     /**
@@ -32,15 +32,16 @@ public final class VolumeRename {
      */
     public VolumeView show(String name, boolean retained) {
         if (retained || VolumeReference.parse(name).isPresent()) {
-            Optional<VolumeView> found =
-                    new VolumeLookup(MetadataRequests.over(metadata)).find(name);
+            Optional<VolumeView> found = new VolumeLookup(metadata).find(name);
             if (found.isPresent()) {
                 return found.get();
             }
         }
         VolumeView view =
-                Answers.volume(
-                        metadata.ask(new Query.ShowVolume(name, retained, /* former= */ true)));
+                metadata.ask(
+                                new Query.ShowVolume(name, retained, /* former= */ true),
+                                Answer.Volume.class)
+                        .view();
         String now = view.volume().name();
         if (!now.equals(name)) {
             throw new StorageException(

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
@@ -13,7 +14,6 @@ import io.ashlar.metadata.model.VolumeSetting.Storage;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.CoordinatorRefresh;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.List;
 import java.util.Set;
 
@@ -23,17 +23,17 @@ import java.util.Set;
  */
 public final class VolumeSettingsChange {
 
-    private final MetadataRequests metadata;
-    private final MetadataRequests conditional;
+    private final MetadataClient metadata;
+    private final MetadataClient conditional;
     private final String volume;
 
-    public VolumeSettingsChange(MetadataRequests metadata, String volume) {
+    public VolumeSettingsChange(MetadataClient metadata, String volume) {
         this(metadata, metadata, volume);
     }
 
     /** Sends the first change through {@code conditional}, which may add a precondition. */
     public VolumeSettingsChange(
-            MetadataRequests metadata, MetadataRequests conditional, String volume) {
+            MetadataClient metadata, MetadataClient conditional, String volume) {
         this.metadata = metadata;
         this.conditional = conditional;
         this.volume = volume;
@@ -156,7 +156,7 @@ public final class VolumeSettingsChange {
         submit(metadata, new Command.ConfigureVolume(before.id(), stored, before.policy()));
     }
 
-    private static VolumeView submit(MetadataRequests client, Command command) {
+    private static VolumeView submit(MetadataClient client, Command command) {
         return client.submit(command, Answer.Volume.class).view();
     }
 

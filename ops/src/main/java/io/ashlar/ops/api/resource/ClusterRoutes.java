@@ -20,7 +20,6 @@ import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.server.FreeCapacity;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Route;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.explain.BalanceSummary;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.OutagesReport;
@@ -134,8 +133,7 @@ final class ClusterRoutes {
     }
 
     private static Cluster cluster(Call call) {
-        Answer.Servers servers =
-                call.cluster().ask(new Query.ListServers(true), Answer.Servers.class);
+        Answer.Servers servers = call.cluster().serverDetails();
         FreeCapacity free = FreeCapacity.of(servers, VolumeSettings.DEFAULT_POLICY);
         return new Cluster(
                 call.cluster().clusterId().toString(),
@@ -151,13 +149,7 @@ final class ClusterRoutes {
 
     private static Rates rates(Call call) {
         return new Rates(
-                TopReport.of(
-                                call.cluster()
-                                        .ask(new Query.ListServers(true), Answer.Servers.class)
-                                        .reports()
-                                        .values())
-                        .volumes()
-                        .stream()
+                TopReport.of(call.cluster().serverDetails().reports().values()).volumes().stream()
                         .filter(row -> call.sees(row.volume()))
                         .map(row ->
                                 new VolumeRate(
@@ -172,10 +164,8 @@ final class ClusterRoutes {
     }
 
     private static Health health(MetadataClient metadata) {
-        Answer.Status answer =
-                Answers.expect(metadata.ask(new Query.ShowStatus()), Answer.Status.class);
-        Answer.Servers servers =
-                Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
+        Answer.Status answer = metadata.ask(new Query.ShowStatus(), Answer.Status.class);
+        Answer.Servers servers = metadata.serverDetails();
         StatusReport status = StatusReport.of(answer).with(BalanceSummary.ask(metadata));
         OutagesReport outages = OutagesReport.ask(metadata, answer);
         List<String> unknown = Conditions.unreported(servers).stream().map(ServerId::name).toList();

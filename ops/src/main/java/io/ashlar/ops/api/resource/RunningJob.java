@@ -176,9 +176,8 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
 
     /** Reads whether a user has cancelled the job. */
     void pollCancellation() {
-        if (Answers.expect(
-                        group.ask(new Query.ListOperations(Optional.of(id()))),
-                        Answer.Operations.class)
+        if (group
+                .ask(new Query.ListOperations(Optional.of(id())), Answer.Operations.class)
                 .operations()
                 .stream()
                 .anyMatch(OperationRow::cancelling)) {
@@ -242,9 +241,8 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
 
     private Answer.Done update(
             OperationRow.State state, double done, String text, Optional<ErrorCode> error) {
-        return Answers.expect(
-                group.submit(new Command.UpdateOperation(attempt, state, done, text, error)),
-                Answer.Done.class);
+        return group.submit(
+                new Command.UpdateOperation(attempt, state, done, text, error), Answer.Done.class);
     }
 
     private String shown(String message, int length) {

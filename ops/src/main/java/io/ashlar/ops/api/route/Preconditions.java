@@ -1,9 +1,9 @@
 package io.ashlar.ops.api.route;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.ops.api.http.HttpRefusal;
 import io.ashlar.ops.api.http.Request;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Precondition;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,7 +31,7 @@ final class Preconditions {
     }
 
     /** Throws the refusal with status 412 if the precondition is not met now. */
-    static void check(Precondition condition, MetadataRequests metadata) {
+    static void check(Precondition condition, MetadataClient metadata) {
         if (!condition.isMet(metadata)) {
             throw failed("volume '" + condition.volume() + "' has changed");
         }

@@ -14,13 +14,12 @@ import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.cluster.Precondition;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 
 /**
  * A metadata client that submits every command on behalf of one token. The metadata group then
  * checks the token's role, prefix and quota together with the change, and records an event.
  */
-public final class TokenClient implements MetadataClient, ClusterAccess {
+public final class TokenClient implements ClusterAccess {
 
     /** The attempt at a job for which a client works. */
     public interface Attempt {
@@ -96,11 +95,6 @@ public final class TokenClient implements MetadataClient, ClusterAccess {
     @Override
     public void checkNotCancelled() {
         attempt.ifPresent(Attempt::confirmNotCancelled);
-    }
-
-    @Override
-    public <R> R withClient(Function<MetadataClient, R> work) {
-        return work.apply(this);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli.setup;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.error.ErrorCode;
@@ -7,7 +8,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.PeerAddress;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 record GroupPeers(List<String> names) {
 
-    static GroupPeers read(MetadataRequests metadata) {
+    static GroupPeers read(MetadataClient metadata) {
         return new GroupPeers(
                 metadata.ask(new Query.ShowStatus(true), Answer.Status.class).peers());
     }

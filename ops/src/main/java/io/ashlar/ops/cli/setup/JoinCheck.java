@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli.setup;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
@@ -15,7 +16,6 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.ops.action.server.LastCopies;
 import io.ashlar.ops.authority.Enrolment;
 import io.ashlar.ops.authority.JoinToken;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -75,10 +75,7 @@ public record JoinCheck(
      * addresses.
      */
     public static Map<String, String> answer(
-            MetadataRequests metadata,
-            String member,
-            Machine.Role role,
-            Map<String, String> fields) {
+            MetadataClient metadata, String member, Machine.Role role, Map<String, String> fields) {
         Answer.Servers known = metadata.ask(new Query.ListServers(), Answer.Servers.class);
         List<ServerRow> alive =
                 known.servers().stream().filter(row -> row.state() == ServerState.ALIVE).toList();
@@ -138,7 +135,7 @@ public record JoinCheck(
         return known.servers().stream().anyMatch(row -> row.id().name().equals(name));
     }
 
-    private void checkServer(MetadataRequests metadata, Answer.Servers known) {
+    private void checkServer(MetadataClient metadata, Answer.Servers known) {
         ServerId server = new ServerId(name);
         if (listening.stream().anyMatch(HostPort::isLoopback)
                 && known.servers().stream().anyMatch(row -> !row.peerAddress().isLoopback())) {

@@ -7,7 +7,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerRow;
@@ -57,7 +56,7 @@ public final class MemberRemoval {
             requireUnneeded(known);
         }
         GroupPeers group = GroupPeers.read(cluster);
-        List<Machine> members = cluster.withClient(Machines::list).members();
+        List<Machine> members = Machines.list(cluster).members();
         for (HostPort peer : group.on(server.name(), members)) {
             var _ = new Membership(group.addresses(), cluster.tls()).remove(peer, false);
         }
@@ -124,6 +123,6 @@ public final class MemberRemoval {
     }
 
     private Answer.Servers servers() {
-        return cluster.ask(new Query.ListServers(true), Answer.Servers.class);
+        return cluster.serverDetails();
     }
 }

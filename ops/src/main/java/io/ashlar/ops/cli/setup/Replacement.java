@@ -100,11 +100,10 @@ final class Replacement {
                         .map(DeviceRow::id)
                         .toList();
         for (DeviceId device : old) {
-            cluster.withClient(client ->
-                    Answers.submitWhenReady(
-                            client,
-                            new Command.DrainDevice(plan.server(), device, true),
-                            Answer.Done.class));
+            Answers.submitWhenReady(
+                    cluster,
+                    new Command.DrainDevice(plan.server(), device, true),
+                    Answer.Done.class);
         }
         List<String> lost = LastCopies.find(cluster, plan.server(), Set.of());
         if (!lost.isEmpty()) {

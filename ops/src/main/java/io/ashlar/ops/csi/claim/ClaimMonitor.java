@@ -172,8 +172,7 @@ public final class ClaimMonitor {
 
     private boolean isDue(JobRow job, long now) {
         return job.state().requested()
-                || cluster.access()
-                        .withClient(metadata -> ScheduleCalendars.ofJobs(metadata, List.of(job)))
+                || ScheduleCalendars.ofJobs(cluster.access(), List.of(job))
                         .of(job.id())
                         .due(job.recurrence(), job.state().currentAsOf(), now);
     }

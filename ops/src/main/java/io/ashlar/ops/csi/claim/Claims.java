@@ -273,10 +273,7 @@ public final class Claims {
                             /* snapshots= */ true,
                             /* keepSnapshots= */ false,
                             found.map(VolumeRow::id));
-            cluster.access()
-                    .withClient(metadata ->
-                            new VolumeDeletion(metadata, cluster.access()::tls)
-                                    .run(whole, LOG::warn));
+            new VolumeDeletion(cluster.access(), cluster.access()::tls).run(whole, LOG::warn);
         } else {
             List<SnapshotName> points =
                     NamedSnapshot.ofVolume(cluster, volume).stream()

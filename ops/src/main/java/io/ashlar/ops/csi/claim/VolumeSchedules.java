@@ -169,11 +169,7 @@ final class VolumeSchedules {
                         .findFirst()
                         .flatMap(DrillRow::every);
         return ScheduleSettings.ofBackups(job.recurrence(), task, drillEvery)
-                .with(
-                        cluster.access()
-                                .withClient(metadata ->
-                                        ScheduleCalendars.ofJobs(metadata, List.of(job)))
-                                .find(job.id()));
+                .with(ScheduleCalendars.ofJobs(cluster.access(), List.of(job)).find(job.id()));
     }
 
     /**

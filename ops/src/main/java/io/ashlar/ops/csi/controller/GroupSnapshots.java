@@ -62,9 +62,7 @@ public final class GroupSnapshots {
     }
 
     private void take(List<SnapshotName> names) {
-        cluster.access()
-                .withClient(
-                        metadata -> new SnapshotCreation(metadata, Snapshots.TIMEOUT).run(names));
+        new SnapshotCreation(cluster.access(), Snapshots.TIMEOUT).run(names);
     }
 
     private GroupResponse get(OneGroup which) {

@@ -1,10 +1,10 @@
 package io.ashlar.ops.csi.failover;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.action.volume.VolumePublication;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.nfs.Share;
 import io.ashlar.ops.csi.node.Heartbeats;
 import io.ashlar.ops.csi.publish.Publishing;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Finds out whether Ashlar has lost a node, and takes volumes from it. Thread-safe. */
-record Fencing(MetadataRequests metadata, ShareStore shares) {
+record Fencing(MetadataClient metadata, ShareStore shares) {
 
     /** Returns the access that a node has now to the volume with this CSI id. */
     Plan.Fence accessOf(String node, String handle) {

@@ -1,10 +1,10 @@
 package io.ashlar.ops.csi.node;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.backup.ClaimName;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param hasData asks the cluster whether any block of the volume is allocated
  */
-record FirstFormat(MetadataRequests metadata, VolumeRow volume, BooleanSupplier hasData) {
+record FirstFormat(MetadataClient metadata, VolumeRow volume, BooleanSupplier hasData) {
 
     private static final String LABEL = ClaimName.LABEL_PREFIX + "formatting";
 

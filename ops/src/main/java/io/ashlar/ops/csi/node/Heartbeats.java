@@ -1,10 +1,10 @@
 package io.ashlar.ops.csi.node;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.netty.util.NetUtil;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -38,7 +38,7 @@ public final class Heartbeats {
 
     private static final int MAX_ADDRESSES = 64;
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final String node;
     private final Supplier<List<String>> volumes;
     private final Consumer<String> releaseIfFenced;
@@ -48,7 +48,7 @@ public final class Heartbeats {
 
     /** {@code volumes} lists the attached volumes. */
     public Heartbeats(
-            MetadataRequests metadata,
+            MetadataClient metadata,
             String node,
             Supplier<List<String>> volumes,
             Consumer<String> releaseIfFenced) {
@@ -59,7 +59,7 @@ public final class Heartbeats {
     }
 
     /** Whether a node has neither sent a heartbeat nor written to one of these volumes lately. */
-    public static boolean isSilent(MetadataRequests metadata, String node, List<String> volumes) {
+    public static boolean isSilent(MetadataClient metadata, String node, List<String> volumes) {
         return metadata.ask(new Query.ShowNode(node, volumes), Answer.NodeState.class)
                         .silentMillis()
                 >= TIMEOUT.toMillis();

@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.service;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -14,7 +15,6 @@ import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.attach.NbdConnector;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.explain.Conditions;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ import java.util.Map;
  * The cluster operations that the CSI driver needs. Thread-safe. Refusals are {@code
  * StorageException}s. A method that changes something returns when the change has taken effect.
  */
-public interface ClusterCalls extends MetadataRequests {
+public interface ClusterCalls extends MetadataClient {
 
     /** Lists volumes page by page. */
     default VolumePages volumes() {
@@ -32,7 +32,7 @@ public interface ClusterCalls extends MetadataRequests {
 
     /** Returns the conditions of listed volumes; none if the leader runs an earlier version. */
     default Map<VolumeId, VolumeCondition> conditions(Answer.Volumes listed) {
-        return Conditions.of(query -> ask(query, Answer.class), listed);
+        return Conditions.of(this::ask, listed);
     }
 
     /** Lists snapshots page by page. */
@@ -49,6 +49,10 @@ public interface ClusterCalls extends MetadataRequests {
     default ClusterAccess access() {
         throw new CallFailure(Status.UNIMPLEMENTED, "this call is not supported by the cluster");
     }
+
+    /** The driver's owner closes the connection. */
+    @Override
+    default void close() {}
 
     /** Grows a volume to the given size in bytes. */
     void grow(String volume, long bytes);

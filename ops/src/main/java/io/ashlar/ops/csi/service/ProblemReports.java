@@ -1,10 +1,10 @@
 package io.ashlar.ops.csi.service;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -16,11 +16,11 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class ProblemReports {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final long reporter = ThreadLocalRandom.current().nextLong();
     private boolean leaderHasProblems;
 
-    public ProblemReports(MetadataRequests metadata) {
+    public ProblemReports(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

@@ -4,6 +4,7 @@ import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -16,7 +17,6 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.action.ClusterAccess;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.systemd.Unit;
 import io.ashlar.ops.systemd.UnitState;
 import io.ashlar.ops.systemd.Units;
@@ -102,7 +102,7 @@ class ClusterUnitsTest {
         restartThrough(cluster);
     }
 
-    private void restartThrough(MetadataRequests metadata) {
+    private void restartThrough(MetadataClient metadata) {
         new RollingRestart(
                         units(),
                         metadata,
@@ -199,10 +199,10 @@ class ClusterUnitsTest {
         Command renewal =
                 new Command.ReturnServer(new ServerId("server-3"), cluster.process(3).nonce());
         restartThrough(
-                new MetadataRequests() {
+                new MetadataClient() {
                     @Override
-                    public <A extends Answer> A ask(Query query, Class<A> expected) {
-                        A answer = cluster.ask(query, expected);
+                    public Answer ask(Query query) {
+                        Answer answer = cluster.ask(query);
                         if (query instanceof Query.ListServers
                                 && cluster.asked(Query.ListServers.class) == 3) {
                             cluster.accept(renewal);
@@ -211,8 +211,11 @@ class ClusterUnitsTest {
                     }
 
                     @Override
-                    public <A extends Answer> A submit(Command command, Class<A> expected) {
-                        return cluster.submit(command, expected);
+                    public void close() {}
+
+                    @Override
+                    public Answer submit(Command command) {
+                        return cluster.submit(command);
                     }
                 });
         assertEquals("RESTART API server-3", steps.getLast());

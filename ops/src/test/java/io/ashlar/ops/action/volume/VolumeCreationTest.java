@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
@@ -83,7 +82,7 @@ class VolumeCreationTest {
                                 ? new Answer.Abilities(16)
                                 : single);
         group.on(Command.class).answer(command -> fail("submitted " + command));
-        VolumeSettingsChange change = new VolumeSettingsChange(MetadataRequests.over(group), "db");
+        VolumeSettingsChange change = new VolumeSettingsChange(group, "db");
 
         assertFails(
                 ErrorCode.WRONG_VERSION,

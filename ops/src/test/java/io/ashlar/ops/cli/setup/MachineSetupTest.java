@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
@@ -22,7 +23,6 @@ import io.ashlar.ops.authority.JoinToken;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.TlsDirectory;
 import io.ashlar.ops.cli.setup.MachinePlan.Kind;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -77,9 +77,7 @@ class MachineSetupTest {
     private void startWithJoinCheck(Agent agent) {
         agent.start(Optional.empty());
         agent.routeBeforeJoin(
-                JoinCheck.PATH,
-                (role, fields) ->
-                        JoinCheck.answer(MetadataRequests.over(cluster), "a", role, fields));
+                JoinCheck.PATH, (role, fields) -> JoinCheck.answer(cluster, "a", role, fields));
     }
 
     private Path file(String name) throws IOException {
@@ -214,7 +212,7 @@ class MachineSetupTest {
         cluster.create("double", 2);
         ServerId dead = cluster.process(1).server();
         cluster.expire(1);
-        MetadataRequests metadata = MetadataRequests.over(cluster);
+        MetadataClient metadata = cluster;
         assertEquals(List.of("single"), LastCopies.find(metadata, dead, Set.of()));
         assertEquals(List.of(), LastCopies.find(metadata, dead, Set.of(MemoryCluster.deviceId(1))));
         cluster.expire(2);
@@ -238,7 +236,7 @@ class MachineSetupTest {
 
         assertEquals(
                 List.of("vm", "parent~" + parent.value(), "deleted~" + deleted.value()),
-                LastCopies.find(MetadataRequests.over(cluster), dead, Set.of()));
+                LastCopies.find(cluster, dead, Set.of()));
     }
 
     @Test
@@ -254,7 +252,7 @@ class MachineSetupTest {
                                         at.mirror(), 0, List.of(1L), 0, DamagedPage.CURRENT))
                         .toList();
         cluster.expire(1);
-        MetadataRequests metadata = MetadataRequests.over(cluster);
+        MetadataClient metadata = cluster;
         assertEquals(List.of(), LastCopies.find(metadata, dead, Set.of()));
 
         DeviceChecks checks =

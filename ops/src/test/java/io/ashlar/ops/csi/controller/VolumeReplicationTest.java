@@ -10,7 +10,6 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.replication.GroupRole;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.csi.message.ReplicationCalls.Change;
@@ -125,7 +124,7 @@ class VolumeReplicationTest {
                 .submit(
                         new Command.CreateVolume(
                                 new UUID(7, 1), "pvc", 4096, 0, new VolumePolicy(1, 1)));
-        ReplicationGroups groups = new ReplicationGroups(MetadataRequests.over(pair.client(0)));
+        ReplicationGroups groups = new ReplicationGroups(pair.client(0));
         Switch request =
                 new Switch(
                         "pvc",

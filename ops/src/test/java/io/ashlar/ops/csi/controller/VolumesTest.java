@@ -17,7 +17,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.csi.Cluster;
 import io.ashlar.ops.csi.CsiRequests;
 import io.ashlar.ops.csi.claim.Claims;
@@ -160,18 +159,18 @@ class VolumesTest {
         }
 
         @Override
-        public <A extends Answer> A ask(Query query, Class<A> expected) {
-            return Answers.expect(catalog.ask(query), expected);
+        public Answer ask(Query query) {
+            return catalog.ask(query);
         }
 
         @Override
-        public <A extends Answer> A submit(Command command, Class<A> expected) {
+        public Answer submit(Command command) {
             if (!labelsAreSupported
                     && command instanceof Command.CloneSnapshot clone
                     && !clone.labels().isEmpty()) {
                 throw new StorageException(ErrorCode.WRONG_VERSION, "a peer is older");
             }
-            return Answers.expect(catalog.submit(command), expected);
+            return catalog.submit(command);
         }
 
         @Override

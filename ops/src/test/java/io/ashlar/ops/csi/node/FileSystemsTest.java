@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.mount.DiskContent;
 import io.ashlar.ops.testing.MemoryCluster;
 import io.ashlar.ops.tool.Tool;
@@ -30,7 +30,7 @@ class FileSystemsTest {
     @TempDir private Path directory;
     private Path disk = Path.of("");
 
-    private final MetadataRequests metadata = MetadataRequests.over(MemoryCluster.withTwoVolumes());
+    private final MetadataClient metadata = MemoryCluster.withTwoVolumes();
     private boolean allocated;
     private final FirstFormat first =
             new FirstFormat(metadata, metadata.volume("data").volume(), () -> allocated);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,8 +17,7 @@ class HeartbeatsTest {
     private final MemoryCluster cluster = MemoryCluster.withTwoVolumes();
     private final List<String> checked = new ArrayList<>();
     private final Heartbeats heartbeats =
-            new Heartbeats(
-                    MetadataRequests.over(cluster), "n1", () -> List.of("data"), checked::add);
+            new Heartbeats(cluster, "n1", () -> List.of("data"), checked::add);
     private long nanos;
 
     /** Returns whether the heartbeat has checked the volume. */
