@@ -333,20 +333,21 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ServerClosing) {
-            apply(new HandshakeInput.ShuttingDown());
-        } else if (event instanceof ChannelInputShutdownEvent) {
-            inputClosed = true; // the client may still be waiting for replies
-            startTimer();
-            pump();
-        } else if (event instanceof SslHandshakeCompletionEvent tlsDone) {
-            if (tlsDone.isSuccess()) {
-                tlsStarted();
-            } else {
-                close("TLS failed: " + Reason.of(tlsDone.cause()));
+        switch (event) {
+            case ServerClosing _ -> apply(new HandshakeInput.ShuttingDown());
+            case ChannelInputShutdownEvent _ -> {
+                inputClosed = true; // the client may still be waiting for replies
+                startTimer();
+                pump();
             }
-        } else {
-            context.fireUserEventTriggered(event);
+            case SslHandshakeCompletionEvent tlsDone -> {
+                if (tlsDone.isSuccess()) {
+                    tlsStarted();
+                } else {
+                    close("TLS failed: " + Reason.of(tlsDone.cause()));
+                }
+            }
+            default -> context.fireUserEventTriggered(event);
         }
     }
 

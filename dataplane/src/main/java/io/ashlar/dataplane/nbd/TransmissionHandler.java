@@ -303,16 +303,15 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ServerClosing) {
-            if (!detached) {
-                transmission.end();
+        switch (event) {
+            case ServerClosing _ -> {
+                if (!detached) {
+                    transmission.end();
+                }
             }
-        } else if (event instanceof DisconnectRequest request) {
-            disconnectIfAffected(request);
-        } else if (event instanceof ChannelInputShutdownEvent) {
-            inputClosed();
-        } else {
-            context.fireUserEventTriggered(event);
+            case DisconnectRequest request -> disconnectIfAffected(request);
+            case ChannelInputShutdownEvent _ -> inputClosed();
+            default -> context.fireUserEventTriggered(event);
         }
     }
 

@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -188,7 +189,7 @@ public final class Reachability {
                                             .thenComparingLong(s -> missedBy(s, together, reports))
                                             .thenComparing(Comparator.naturalOrder()));
             if (worst.isEmpty()) {
-                return cutOff;
+                return Collections.unmodifiableSet(cutOff);
             }
             together.remove(worst.get());
             cutOff.add(worst.get());

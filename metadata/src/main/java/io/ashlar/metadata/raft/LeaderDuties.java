@@ -551,7 +551,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         probe.probeQuiet(
                 sessions.quiet(view, now).stream().filter(row -> !streams.has(row)).toList(),
                 row -> ended(row, now));
-        return due;
+        return List.copyOf(due);
     }
 
     private Observed observe(TablesView view, long now) {

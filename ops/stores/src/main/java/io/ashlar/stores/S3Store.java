@@ -300,7 +300,7 @@ final class S3Store implements ObjectStore {
             response.errors().stream()
                     .filter(error -> NO_SUCH_KEY.equals(error.code()))
                     .forEach(error -> gone.add(error.key()));
-            return gone;
+            return Set.copyOf(gone);
         } catch (StorageException e) {
             if (e.getCause() instanceof Retries.Ended) {
                 throw e;

@@ -43,6 +43,6 @@ final class MirrorSample {
         for (int i = 0; i < window; i++) {
             sample.add(rest.get((int) ((round * window + i) % rest.size())));
         }
-        return sample;
+        return List.copyOf(sample);
     }
 }

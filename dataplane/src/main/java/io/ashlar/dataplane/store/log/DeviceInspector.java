@@ -123,7 +123,7 @@ public final class DeviceInspector implements AutoCloseable {
                 found.add(volume);
             }
         }
-        return found;
+        return Set.copyOf(found);
     }
 
     private boolean hasEncodedBlock(BlockMap map) {

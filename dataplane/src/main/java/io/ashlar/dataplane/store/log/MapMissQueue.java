@@ -140,7 +140,7 @@ final class MapMissQueue {
         for (long page = first; page < end; page++) {
             ranges.addAll(lookup.ranges(mirror.map, (int) page));
         }
-        return ranges;
+        return List.copyOf(ranges);
     }
 
     private static Optional<Pages> pagesOf(StoreRequest request) {

@@ -180,7 +180,7 @@ public final class SlowDevices {
             OptionalLong writes = median(ofClass, measured -> measured.writes.micros);
             ofClass.forEach(row -> judge(row, reads, writes).ifPresent(due::add));
         }
-        return due;
+        return List.copyOf(due);
     }
 
     private OptionalLong median(List<DeviceRow> rows, Function<Measured, OptionalLong> latency) {

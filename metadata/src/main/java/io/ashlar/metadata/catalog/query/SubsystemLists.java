@@ -57,7 +57,7 @@ public final class SubsystemLists {
                             PathStates.listed(tables, volume, servers),
                             RequiredAuthentication.of(publications(tables, volume, key), host)));
         }
-        return subsystems;
+        return List.copyOf(subsystems);
     }
 
     private static Publications publications(

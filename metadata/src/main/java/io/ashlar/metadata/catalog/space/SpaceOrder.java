@@ -298,7 +298,7 @@ public final class SpaceOrder {
             }
         }
         points.forEach((group, ids) -> commands.add(new Command.DropPoints(group, ids, where)));
-        return commands;
+        return List.copyOf(commands);
     }
 
     private Set<DeviceId> devicesOf(Collection<Expendable> data) {

@@ -38,6 +38,6 @@ record ProblemSample(
                     new ProblemSample(1),
                     (sum, _) -> new ProblemSample(sum.count + 1));
         }
-        return all;
+        return Map.copyOf(all);
     }
 }

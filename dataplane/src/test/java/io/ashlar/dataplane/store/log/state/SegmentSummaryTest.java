@@ -67,21 +67,24 @@ class SegmentSummaryTest {
             int kind = random.nextInt(3);
             int change = random.nextInt(2) * random.nextInt(6) - counts[kind][segment];
             int action = random.nextInt(40);
-            if (action == 0) {
-                segments.use(segment, ++now, 1);
-            } else if (action == 1) {
-                cleaned[segment] = segments.generation(segment);
-                segments.cleaned(segment, cleaned[segment]);
-            } else if (action == 2) {
-                LogPosition position = new LogPosition(Math.max(0, now - 6), 0, 1);
-                segments.checkpointed(
-                        new MapRoot(position, List.of(), List.of(), MapRoot.UNTAGGED));
-            } else {
-                counts[kind][segment] += change;
-                switch (kind) {
-                    case 0 -> segments.count(at, 0, change);
-                    case 1 -> segments.countTail(at, change);
-                    default -> segments.countMap(at, change * 4096);
+            switch (action) {
+                case 0 -> segments.use(segment, ++now, 1);
+                case 1 -> {
+                    cleaned[segment] = segments.generation(segment);
+                    segments.cleaned(segment, cleaned[segment]);
+                }
+                case 2 -> {
+                    LogPosition position = new LogPosition(Math.max(0, now - 6), 0, 1);
+                    segments.checkpointed(
+                            new MapRoot(position, List.of(), List.of(), MapRoot.UNTAGGED));
+                }
+                default -> {
+                    counts[kind][segment] += change;
+                    switch (kind) {
+                        case 0 -> segments.count(at, 0, change);
+                        case 1 -> segments.countTail(at, change);
+                        default -> segments.countMap(at, change * 4096);
+                    }
                 }
             }
             long open = now;
