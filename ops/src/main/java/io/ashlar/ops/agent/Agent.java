@@ -10,6 +10,7 @@ import io.ashlar.ops.api.http.HttpListener;
 import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.authority.Fields;
 import io.ashlar.ops.authority.TlsDirectory;
+import io.ashlar.ops.work.PeriodicTask;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,9 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +28,6 @@ public final class Agent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final Duration MEMBER_POLL = Duration.ofSeconds(3);
     private static final Duration HOST_POLL = Duration.ofSeconds(10);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     /** The first handshake of a JVM on a slow or busy machine can take over 10 s. */
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(45);
@@ -51,8 +48,7 @@ public final class Agent implements AutoCloseable {
     private final TlsDirectory directory;
     private final DirectorySync sync;
     private final AgentRoutes routes;
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final List<Runnable> tasks = new ArrayList<>();
+    private final List<PeriodicTask> tasks = new ArrayList<>();
     private Optional<HttpListener> listener = Optional.empty();
 
     /**
@@ -94,34 +90,7 @@ public final class Agent implements AutoCloseable {
      * @param what completes "cannot ..." in the log
      */
     public void every(String what, Duration interval, Runnable task) {
-        tasks.add(() -> repeat(what, interval, task));
-    }
-
-    private void repeat(String what, Duration interval, Runnable task) {
-        String failure = "";
-        while (!threads.isShutdown()) {
-            try {
-                task.run();
-                if (!failure.isEmpty()) {
-                    LOG.info("can {} again", what);
-                }
-                failure = "";
-            } catch (RuntimeException e) { // must not end the thread
-                String reason =
-                        e instanceof StorageException
-                                ? String.valueOf(e.getMessage())
-                                : e.toString();
-                if (!reason.equals(failure) && !threads.isShutdown()) {
-                    LOG.warn("cannot {}: {}", what, reason);
-                }
-                failure = reason;
-            }
-            try {
-                Thread.sleep(interval);
-            } catch (InterruptedException _) {
-                return;
-            }
-        }
+        tasks.add(PeriodicTask.every(what, interval, task));
     }
 
     /** Adds a route that members serve. One for hosts admits members too. */
@@ -149,7 +118,7 @@ public final class Agent implements AutoCloseable {
                                         LIMITS,
                                         (request, responder) ->
                                                 responder.send(routes.answer(request))));
-        tasks.forEach(threads::execute);
+        tasks.forEach(PeriodicTask::start);
     }
 
     /** Returns this machine, or throws {@code DENIED} if it was removed. */
@@ -172,13 +141,8 @@ public final class Agent implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
         listener.ifPresent(HttpListener::close);
-        try {
-            boolean _ = threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        tasks.forEach(PeriodicTask::close);
         sync.close();
     }
 }

@@ -14,12 +14,12 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.work.PeriodicTask;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -87,21 +87,14 @@ public final class CertificateReporter {
                                     new RaftMetadataClient(
                                             group, RaftMetadataClient.DEFAULT_LIMIT, tls),
                             metrics);
-            Thread thread =
-                    Thread.ofPlatform()
-                            .daemon()
-                            .name("certificates")
-                            .start(() -> {
-                                metrics.export();
-                                while (!Thread.currentThread().isInterrupted()) {
-                                    reporter.poll(System.nanoTime());
-                                    LockSupport.parkNanos(POLL.toNanos());
-                                }
-                            });
-            try {
+            Runnable step =
+                    () -> {
+                        metrics.export();
+                        reporter.poll(System.nanoTime());
+                    };
+            try (PeriodicTask reports = PeriodicTask.every("report the certificates", POLL, step)) {
+                reports.start();
                 serve.run();
-            } finally {
-                thread.interrupt();
             }
         }
     }

@@ -1,29 +1,24 @@
 package io.ashlar.ops.replication;
 
-import io.ashlar.common.config.TlsFiles;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.work.TaskKind;
+import io.ashlar.ops.work.Worker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The part of a runner that replicates. It takes the remotes that have no live runner, and runs a
- * thread for each of their groups, beside the runner's backups.
+ * The part of a runner that replicates. It takes the remotes that have no live runner, and has a
+ * task for each of their groups, beside the runner's backups.
  */
-public final class Replicator implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+public final class Replicator implements TaskKind<RemoteTasks.Cycle> {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration POLL_PER_GROUP = Duration.ofMillis(3);
 
@@ -36,36 +31,35 @@ public final class Replicator implements AutoCloseable {
 
     private final long runner;
     private final ClusterAccess cluster;
-    private final Map<String, RemoteSession> sessions = new HashMap<>();
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("replication").unstarted(this::loop);
-    private volatile boolean closed;
+    private final Map<String, RemoteTasks> remotes = new HashMap<>();
 
-    public Replicator(long runner, MetadataClient metadata, Optional<TlsFiles> tls) {
+    /** They are closed at the next poll, so that their cycles are cancelled instead of failing. */
+    private final List<RemoteTasks> replaced = new ArrayList<>();
+
+    /** No task waits for one whose remote was changed or removed, because its link may hang. */
+    private final Worker<RemoteTasks.Cycle> worker =
+            new Worker<>(Worker.VIRTUAL, Worker.UNLIMITED, Duration.ZERO);
+
+    public Replicator(long runner, ClusterAccess cluster) {
         this.runner = runner;
-        this.cluster = ClusterAccess.over(metadata, () -> tls);
+        this.cluster = cluster;
     }
 
-    public void start() {
-        thread.start();
+    @Override
+    public Worker<RemoteTasks.Cycle> worker() {
+        return worker;
     }
 
-    private void loop() {
-        while (!closed) {
-            int groups = 0;
-            try {
-                groups = poll();
-            } catch (StorageException e) {
-                LOG.debug("cannot read the replication groups: {}", e.getMessage());
-            } catch (RuntimeException | OutOfMemoryError e) {
-                LOG.error("replication failed, and will be tried again", e);
-            }
-            LockSupport.parkNanos(POLL.toNanos() + groups * POLL_PER_GROUP.toNanos());
-        }
-        sessions.values().forEach(RemoteSession::close);
+    /** A poll reads all groups, and some cycle ends at almost any time. */
+    @Override
+    public boolean pollsAfterEachTask() {
+        return false;
     }
 
-    private int poll() {
+    @Override
+    public Poll<RemoteTasks.Cycle> poll() {
+        replaced.forEach(RemoteTasks::close);
+        replaced.clear();
         Answer.Replications all = new ReplicationGroups(cluster).all();
         Map<String, RemoteRow> own = new HashMap<>();
         all.groups().stream()
@@ -74,34 +68,35 @@ public final class Replicator implements AutoCloseable {
                         own.put(
                                 view.row().remote(),
                                 new RemoteRow(view.row().remote(), NO_ADDRESS, runner, "", "")));
+        List<Command> claims = new ArrayList<>();
         for (RemoteRow row : cluster.ask(new Query.ListRemotes(), Answer.Remotes.class).rows()) {
             own.remove(row.name());
-            if (row.runner() == runner
-                    || (row.runner() == 0
-                            && cluster.submit(
-                                            new Command.ReportRemote(
-                                                    row.name(), runner, "", row.failure()))
-                                    instanceof Answer.Done)) {
+            if (row.runner() == runner) {
                 own.put(
                         row.name(),
                         new RemoteRow(row.name(), row.settings(), runner, row.cluster(), ""));
+            } else if (row.runner() == 0) {
+                claims.add(new Command.ReportRemote(row.name(), runner, "", row.failure()));
             }
         }
-        for (RemoteSession session : List.copyOf(sessions.values())) {
-            if (own.values().stream().noneMatch(session::serves)) {
-                session.close();
-                sessions.values().remove(session);
+        for (RemoteTasks remote : List.copyOf(remotes.values())) {
+            if (own.values().stream().noneMatch(remote::serves)) {
+                replaced.add(remote);
+                remotes.values().remove(remote);
             }
         }
+        List<RemoteTasks.Cycle> tasks = new ArrayList<>();
         own.forEach((name, row) ->
-                sessions.computeIfAbsent(name, _ -> new RemoteSession(cluster, row))
-                        .poll(row, all));
-        return all.groups().size();
+                tasks.addAll(
+                        remotes.computeIfAbsent(name, _ -> new RemoteTasks(cluster, row))
+                                .cycles(row, all)));
+        return new Poll<>(
+                tasks, claims, POLL.plus(POLL_PER_GROUP.multipliedBy(all.groups().size())));
     }
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        replaced.forEach(RemoteTasks::close);
+        remotes.values().forEach(RemoteTasks::close);
     }
 }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.api.ScheduleCalendars;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -22,7 +23,9 @@ import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.tables.TableExport;
-import io.ashlar.ops.work.Attempt;
+import io.ashlar.ops.work.Outcome;
+import io.ashlar.ops.work.Task;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -41,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * of the cluster's metadata (the mapping tables), and prunes old backups. One thread calls {@link
  * #run}; any thread may cancel the run or read its progress.
  */
-final class BackupJob implements Attempt.Work<Command.EndJob> {
+final class BackupJob extends Task<JobRow, Command.EndJob> {
     private static final Logger LOG = LoggerFactory.getLogger(BackupJob.class);
 
     /**
@@ -60,28 +63,50 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
 
     private final JobRow job;
     private final Context context;
+    private final BackupRuns runs;
+    private final long startedNanos;
     private final RunCalls calls;
     private final StoreActivity activity;
     private final List<String> failures = new ArrayList<>();
     private int saved;
-    private volatile double progress;
 
-    BackupJob(JobRow job, Context context) {
+    BackupJob(long session, JobRow job, Context context, BackupRuns runs) {
+        super("backup", session, List.of(job.id(), job.state().epoch()), job);
         this.job = job;
         this.context = context;
-        this.calls = new RunCalls(context.metadata(), context.clock());
+        this.runs = runs;
+        this.startedNanos = context.clock().nanos();
+        this.calls = new RunCalls(context.metadata(), context.clock(), this::isCancelled);
         this.activity = new StoreActivity(context.clock()::nanos);
     }
 
     /** Does the work, and returns the command that reports its outcome. */
     @Override
-    public Command.EndJob run() {
+    protected Command.EndJob run() {
         activity.observe(() -> attempt("", this::useStore));
         String failure = failures.isEmpty() ? "" : failures.getFirst();
         if (failures.size() > 1) {
             failure += " (and %d more)".formatted(failures.size() - 1);
         }
+        if (!isCancelled()) {
+            runs.count(failure.isEmpty());
+            if (!failure.isEmpty()) {
+                LOG.warn("{}: {}", this, failure);
+            }
+        }
         return new Command.EndJob(job.id(), job.state().epoch(), complete(), failure);
+    }
+
+    @Override
+    protected void report(Outcome<Command.EndJob> result) {
+        context.metadata().submit(command(result), Answer.Done.class);
+        runs.becameFree();
+        wake();
+    }
+
+    Command.EndJob command(Outcome<Command.EndJob> result) {
+        return result.orElse(
+                e -> new Command.EndJob(job.id(), job.state().epoch(), false, e.toString()));
     }
 
     private boolean complete() {
@@ -89,6 +114,7 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
     }
 
     private void useStore() {
+        runs.checkRoom();
         ClusterId cluster = calls.repeat(MetadataClient::clusterId);
         try (Destination store = context.stores().open(cluster, job)) {
             saveAgain(store, saveDue(store));
@@ -163,7 +189,7 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
     }
 
     private void save(Destination store, VolumeId volume) {
-        progress = 0;
+        advance(0);
         SnapshotSource source = new JobSnapshots(job, calls, context.tls()).await(volume);
         String volumeName = source.volume().volume().name();
         BackupOwner owner = owner(source.volume().volume());
@@ -212,10 +238,6 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
                 : BackupOwner.UNKNOWN;
     }
 
-    private void advance(double done) {
-        progress = done;
-    }
-
     private void exportTables(Destination store) {
         if (context.exports().due(job)) {
             store.saveTables(calls.repeat(TableExport::text));
@@ -250,7 +272,7 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
         } catch (StorageException e) {
             failures.add(prefix + Objects.requireNonNullElse(e.getMessage(), e.code().name()));
         } catch (RuntimeException | Error e) {
-            if (!calls.cancelled()) {
+            if (!isCancelled()) {
                 LOG.error("backup schedule {} failed unexpectedly", job.id(), e);
             }
             failures.add(prefix + e);
@@ -259,13 +281,23 @@ final class BackupJob implements Attempt.Work<Command.EndJob> {
     }
 
     @Override
-    public void cancel() {
-        calls.cancel();
+    protected void onCancel() {
+        LOG.warn("cancelling the run of {}", this);
+        runs.count(false);
     }
 
-    /** The completed fraction of the current volume's backup, from 0 to 1. */
-    double progress() {
-        return progress;
+    @Override
+    public String toString() {
+        return "backup schedule " + job.id();
+    }
+
+    Duration age() {
+        return Duration.ofNanos(context.clock().nanos() - startedNanos);
+    }
+
+    /** Whether the run has lasted so long that other jobs should not wait for it. */
+    boolean isLong() {
+        return age().compareTo(RunnerRow.LONG_RUN) >= 0;
     }
 
     /** Whether the run waits for a store that does not answer. */

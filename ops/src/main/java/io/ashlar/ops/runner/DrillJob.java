@@ -1,12 +1,12 @@
 package io.ashlar.ops.runner;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.DrillRun;
@@ -25,7 +25,8 @@ import io.ashlar.ops.backup.DrillTarget;
 import io.ashlar.ops.backup.RestoreDrill;
 import io.ashlar.ops.backup.SharedStores;
 import io.ashlar.ops.backup.StoredBytes;
-import io.ashlar.ops.work.Attempt;
+import io.ashlar.ops.work.Outcome;
+import io.ashlar.ops.work.Task;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Performs one restore drill of a backup schedule, a volume at a time. One thread calls {@link
  * #run}; any thread may cancel it.
  */
-final class DrillJob implements Attempt.Work<Command.EndDrill> {
+final class DrillJob extends Task<DrillRow, Command.EndDrill> {
     private static final Logger LOG = LoggerFactory.getLogger(DrillJob.class);
 
     /**
@@ -59,16 +60,17 @@ final class DrillJob implements Attempt.Work<Command.EndDrill> {
     private Optional<VolumeId> temporary = Optional.empty();
 
     DrillJob(DrillRow drill, JobRow job, BackupJob.Context context, SharedStores stores) {
+        super("drill of backup schedule", job.id(), drill.run().orElseThrow(), drill);
         this.run = drill.run().orElseThrow();
         this.job = job;
         this.runnerName = drill.state().runnerName();
         this.context = context;
         this.stores = stores;
-        this.calls = new RunCalls(context.metadata(), context.clock());
+        this.calls = new RunCalls(context.metadata(), context.clock(), this::isCancelled);
     }
 
     @Override
-    public Command.EndDrill run() {
+    protected Command.EndDrill run() {
         String failure = "";
         try {
             drillAll();
@@ -79,7 +81,7 @@ final class DrillJob implements Attempt.Work<Command.EndDrill> {
                             .filter(text -> !text.isBlank())
                             .orElse(e.code().name());
         } catch (RuntimeException | Error e) {
-            if (!calls.cancelled()) {
+            if (!isCancelled()) {
                 LOG.error("the drill of backup schedule {} failed unexpectedly", job.id(), e);
             }
             failure = e.toString();
@@ -219,7 +221,17 @@ final class DrillJob implements Attempt.Work<Command.EndDrill> {
     }
 
     @Override
-    public void cancel() {
-        calls.cancel();
+    protected void report(Outcome<Command.EndDrill> result) {
+        Command.EndDrill end = result.orElse(e -> new Command.EndDrill(run, e.toString(), false));
+        context.metadata().submit(end, Answer.Done.class);
+        if (!end.failure().isEmpty()) {
+            LOG.warn("the {} failed: {}", this, end.failure());
+        }
+        wake();
+    }
+
+    @Override
+    protected void onCancel() {
+        LOG.warn("cancelling the {}", this);
     }
 }

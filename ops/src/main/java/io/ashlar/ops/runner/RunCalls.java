@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -20,11 +21,12 @@ final class RunCalls {
 
     private final MetadataClient metadata;
     private final RunnerClock clock;
-    private volatile boolean cancelled;
+    private final BooleanSupplier cancelled;
 
-    RunCalls(MetadataClient metadata, RunnerClock clock) {
+    RunCalls(MetadataClient metadata, RunnerClock clock, BooleanSupplier cancelled) {
         this.metadata = metadata;
         this.clock = clock;
+        this.cancelled = cancelled;
     }
 
     <A extends Answer> A ask(Query query, Class<A> expected) {
@@ -64,17 +66,8 @@ final class RunCalls {
         clock.pause(time);
     }
 
-    /** Makes every later call fail. */
-    void cancel() {
-        cancelled = true;
-    }
-
-    boolean cancelled() {
-        return cancelled;
-    }
-
     void checkNotCancelled() {
-        if (cancelled) {
+        if (cancelled.getAsBoolean()) {
             throw new StorageException(ErrorCode.FENCED, "the run was cancelled");
         }
     }

@@ -6,63 +6,40 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.common.metrics.Metrics;
-import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.backup.SharedStores;
 import io.ashlar.ops.replication.Replicator;
+import io.ashlar.ops.work.Poller;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The daemon that runs scheduled backups, restore drills and replication, and serves external
- * sources. One thread sends heartbeats to the metadata group and receives job assignments; each run
- * has a thread of its own. Thread-safe.
+ * sources. Each kind of task has a thread that polls, and each task has a thread of its own.
+ * Thread-safe.
  */
 public final class Runner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
 
-    private static final Duration HEARTBEAT = Duration.ofSeconds(2);
-
     /**
-     * The heartbeat interval just after the runner has become free. It is short because, if jobs
-     * are queued, the leader assigns the next one within a second.
+     * How long a cancelled task may delay the next backup, or the shutdown. No heartbeats are sent
+     * during a shutdown, so this must be well below the session timeout.
      */
-    private static final Duration FAST_HEARTBEAT = Duration.ofMillis(250);
-
-    private static final int FAST_HEARTBEATS = 6;
-
-    /**
-     * How long to wait for a cancelled run to end. No heartbeats are sent during the wait, so this
-     * must be well below the session timeout.
-     */
-    private static final Duration CANCEL_LIMIT = Duration.ofSeconds(5);
-
-    /**
-     * How long heartbeats must fail before that is logged. Shorter outages are normal during
-     * elections and restarts.
-     */
-    private static final Duration QUIET = Duration.ofSeconds(10);
+    private static final Duration CLEANUP_TIME = Duration.ofSeconds(5);
 
     private final MetadataClient metadata;
-    private final RunnerSessions sessions;
-    private final Drills drills;
-    private final Sources sources;
-    private final Replicator replicator;
+    private final BackupRuns backups;
+
+    /** The backups come last, because the end of their sessions frees the claims of all kinds. */
+    private final List<Poller<?, ?>> pollers;
+
     private final Metrics metrics = new Metrics();
-    private final Semaphore wake = new Semaphore(0);
-    private final CountDownLatch registered = new CountDownLatch(1);
-    private final Thread heartbeats =
-            Thread.ofPlatform().daemon().name("runner").unstarted(this::loop);
-    private volatile boolean closed;
 
     private Runner(String name, List<HostPort> group, Optional<TlsFiles> tls) {
         RaftMetadataClient client =
@@ -71,6 +48,8 @@ public final class Runner implements AutoCloseable {
         client.countIn(metrics);
         this.metadata = client;
         RunnerClock clock = RunnerClock.SYSTEM;
+        ClusterAccess access = ClusterAccess.over(client, () -> tls);
+        RunCalls calls = new RunCalls(client, clock, () -> false);
         // A runner does not know whether schedules wait, and a failed run is retried anyway.
         SharedStores stores = new SharedStores(this::isStuck);
         BackupJob.Context context =
@@ -80,24 +59,32 @@ public final class Runner implements AutoCloseable {
                         (cluster, job) ->
                                 stores.use(() ->
                                         new StoreDestination(
-                                                ClusterAccess.over(client, () -> tls),
+                                                access,
                                                 cluster,
                                                 job,
-                                                DrillHolds.of(
-                                                        cluster, new RunCalls(client, clock)))),
+                                                DrillHolds.of(cluster, calls))),
                         new TableExports(clock),
                         clock);
         // The ids of both sessions are below 2^53, so that JSON parsers that use doubles read them
         // exactly from a table export.
         long id = new SecureRandom().nextLong(1, 1L << 52);
-        this.sessions =
-                new RunnerSessions(
-                        new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release));
-        this.replicator = new Replicator(id, client, tls);
-        this.drills = new Drills(id, context, stores);
-        this.sources = new Sources(id, client, tls);
+        Poller<?, ?> drills =
+                new Poller<>(
+                        "run restore drills",
+                        client,
+                        new Drills<>(
+                                id,
+                                client,
+                                (drill, job) -> new DrillJob(drill, job, context, stores)));
+        this.backups = new BackupRuns(id, name, context, CLEANUP_TIME, metrics, drills::wake);
+        this.pollers =
+                List.of(
+                        drills,
+                        new Poller<>("serve external sources", client, new Sources(id, access)),
+                        new Poller<>("replicate", client, new Replicator(id, access)),
+                        new Poller<>("run scheduled backups", client, backups));
         metrics.show(
-                "runner", name, RunnerReading.class, () -> sessions.reading(stores.unresponsive()));
+                "runner", name, RunnerReading.class, () -> backups.reading(stores.unresponsive()));
     }
 
     /**
@@ -114,16 +101,13 @@ public final class Runner implements AutoCloseable {
                             .formatted(name, ObjectNames.FORM));
         }
         Runner runner = new Runner(name, group, tls);
-        runner.heartbeats.start();
-        runner.drills.start();
-        runner.sources.start();
-        runner.replicator.start();
+        runner.pollers.forEach(Poller::start);
         return runner;
     }
 
     /** Waits for the first registration, however long the group takes. */
     public void awaitRegistered() throws InterruptedException {
-        registered.await();
+        backups.awaitRegistered();
     }
 
     /** Exports the metrics through JMX. */
@@ -132,78 +116,17 @@ public final class Runner implements AutoCloseable {
     }
 
     private boolean isStuck() {
-        return sessions.isStuck();
+        return backups.isStuck();
     }
 
-    private void loop() {
-        Backoff backoff = new Backoff(FAST_HEARTBEAT, HEARTBEAT.multipliedBy(2));
-        long answeredAt = System.nanoTime();
-        String logged = "";
-        int fast = 0;
-        while (!closed) {
-            Duration pause;
-            try {
-                fast = sessions.step() ? FAST_HEARTBEATS : Math.max(0, fast - 1);
-                if (fast == FAST_HEARTBEATS) {
-                    drills.wake();
-                }
-                if (sessions.registered()) {
-                    registered.countDown();
-                }
-                if (!logged.isEmpty()) {
-                    LOG.info("the metadata group accepts this runner again");
-                }
-                logged = "";
-                answeredAt = System.nanoTime();
-                backoff.reset();
-                pause = fast > 0 ? FAST_HEARTBEAT : HEARTBEAT;
-            } catch (RuntimeException | OutOfMemoryError e) { // must not end the heartbeat thread
-                String failure = describe(e);
-                if (!closed
-                        && !failure.equals(logged)
-                        && System.nanoTime() - answeredAt > QUIET.toNanos()) {
-                    LOG.warn("the runner is waiting: {}", failure);
-                    logged = failure;
-                }
-                pause = backoff.next();
-            }
-            await(pause);
-        }
-    }
-
-    private static String describe(Throwable failure) {
-        if (failure instanceof StorageException e) {
-            return e.code() == ErrorCode.WRONG_VERSION
-                    ? "it needs metadata peers of this version: " + e.getMessage()
-                    : String.valueOf(e.getMessage());
-        }
-        return failure.toString();
-    }
-
-    private void await(Duration pause) {
-        try {
-            boolean _ = wake.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // only close() interrupts
-        }
-    }
-
-    /** Cancels the current run and ends the session. */
+    /** Cancels all tasks and ends the session. */
     @Override
     public void close() {
-        closed = true;
-        heartbeats.interrupt();
-        replicator.close();
         try (metrics;
                 metadata) {
-            heartbeats.join();
-            drills.close(CANCEL_LIMIT);
-            sources.close(CANCEL_LIMIT);
-            sessions.end();
+            Poller.closeAll(pollers, CLEANUP_TIME);
         } catch (StorageException e) {
             LOG.warn("the runner's session is left to expire: {}", e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Releases the hold of a source that its volume no longer needs, and then removes its row. */
-final class SourceCleanup implements SourceSession.Job {
+final class SourceCleanup extends SourceTask {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
 
@@ -20,18 +20,19 @@ final class SourceCleanup implements SourceSession.Job {
     private final SourceRow row;
     private volatile String failure = "";
 
-    SourceCleanup(ClusterAccess cluster, SourceRow row) {
+    SourceCleanup(ClusterAccess cluster, SourceStatus source) {
+        super(cluster, source);
         this.cluster = cluster;
-        this.row = row;
+        this.row = source.row();
     }
 
     @Override
-    public SourceProgress update(SourceStatus now) {
+    SourceProgress update(SourceStatus now) {
         return row.progress().failed(failure);
     }
 
     @Override
-    public Boolean run() throws InterruptedException {
+    protected Boolean run() throws InterruptedException {
         while (true) {
             List<String> warnings = new ArrayList<>();
             RestoreHolds.release(cluster, row.id(), row.source(), warnings::add);

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * source again after a failure, and follows the lease. One thread calls {@link #run}, and each
  * request has a virtual thread.
  */
-final class SourceJob implements SourceSession.Job {
+final class SourceJob extends SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(SourceJob.class);
 
     /** A change of the coordinator usually takes less, so it is not reported as a failure. */
@@ -39,13 +39,12 @@ final class SourceJob implements SourceSession.Job {
     private static final Duration CONNECT_INTERVAL = Duration.ofMillis(200);
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    /** What the jobs of one runner share. {@code wake} requests a report at once. */
+    /** What the jobs of one runner share. */
     record Context(
             ClusterAccess cluster,
             NbdConnector connector,
             FrameCache cache,
-            CopySchedule schedule,
-            Runnable wake) {}
+            CopySchedule schedule) {}
 
     private final Context context;
     private final SourceOffer offer;
@@ -57,10 +56,10 @@ final class SourceJob implements SourceSession.Job {
     private volatile Optional<StorageException> sourceFailure = Optional.empty();
     private volatile long linkEpoch;
     private volatile long checkedAt;
-    private volatile boolean cancelled;
     private String logged = "";
 
     SourceJob(SourceStatus status, Context context) {
+        super(context.cluster, status);
         this.context = context;
         this.status = status;
         this.offer =
@@ -70,7 +69,7 @@ final class SourceJob implements SourceSession.Job {
     }
 
     @Override
-    public SourceProgress update(SourceStatus now) {
+    SourceProgress update(SourceStatus now) {
         if (now.epoch() > linkEpoch) {
             link.ifPresent(CoordinatorLink::abort); // the previous coordinator may be frozen
         }
@@ -80,9 +79,9 @@ final class SourceJob implements SourceSession.Job {
     }
 
     @Override
-    public Boolean run() throws InterruptedException {
+    protected Boolean run() throws InterruptedException {
         try (share) {
-            while (!cancelled) {
+            while (!isCancelled()) {
                 try (OpenSource source = open()) {
                     serve(source);
                 } catch (RuntimeException | OutOfMemoryError e) { // another runner may succeed
@@ -115,21 +114,21 @@ final class SourceJob implements SourceSession.Job {
     }
 
     private void failed(String reason) {
-        if (!cancelled && !reason.equals(logged)) {
+        if (!isCancelled() && !reason.equals(logged)) {
             logged = reason;
             LOG.warn("cannot serve the source of volume {}: {}", status.volumeName(), reason);
         }
         activity.failed(reason);
-        context.wake.run();
+        wake();
     }
 
     /** Serves one coordinator after another, until the source fails. */
     private void serve(OpenSource source) throws InterruptedException {
         long servedAt = System.nanoTime();
-        while (!cancelled) {
+        while (!isCancelled()) {
             try (CoordinatorLink connected = connect()) {
                 activity.connected();
-                context.wake.run();
+                wake();
                 answerAll(connected, source);
                 servedAt = System.nanoTime();
             } catch (StorageException e) {
@@ -160,7 +159,7 @@ final class SourceJob implements SourceSession.Job {
     /** Returns when the connection has ended. */
     private void answerAll(CoordinatorLink from, OpenSource source) {
         try {
-            while (!cancelled) {
+            while (!isCancelled()) {
                 CoordinatorLink.Received next = from.receive();
                 Thread.startVirtualThread(() -> handle(from, source, next));
             }
@@ -252,8 +251,7 @@ final class SourceJob implements SourceSession.Job {
     }
 
     @Override
-    public void cancel() {
-        cancelled = true;
+    protected void onCancel() {
         link.ifPresent(CoordinatorLink::abort);
     }
 }

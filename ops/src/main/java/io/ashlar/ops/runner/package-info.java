@@ -3,9 +3,9 @@
  * it. All state of a job is in the mapping tables and the backup store, so a runner keeps nothing
  * on disk and may be killed at any time.
  *
- * <p>{@code Runner} starts the daemon and its heartbeat thread. {@code RunnerSession} starts and
- * cancels runs as the leader assigns them. {@code BackupJob} performs one run. {@code DrillSession}
- * claims restore drills, and {@code DrillJob} performs one.
+ * <p>{@code Runner} lists the kinds of tasks. {@code BackupRuns}, {@code Drills} and {@code
+ * Sources} find them, and {@code BackupJob}, {@code DrillJob} and {@code SourceJob} perform one
+ * each.
  */
 @NullMarked
 package io.ashlar.ops.runner;

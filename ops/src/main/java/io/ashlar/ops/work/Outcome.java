@@ -2,7 +2,7 @@ package io.ashlar.ops.work;
 
 import java.util.function.Function;
 
-/** How the work of an {@link Attempt} has ended. */
+/** How the work of a {@link Task} has ended. */
 public sealed interface Outcome<T> {
 
     /** The work has returned a value. */

@@ -313,12 +313,12 @@ class GroupWorkerTest extends OnTwoSites {
         cycle(replica, primary);
         replica.changeRole(RoleChange.REJOIN);
 
-        assertTrue(RemoteSession.needsCycleNow(began, replica.group(), false));
+        assertTrue(RemoteTasks.needsCycleNow(began, replica.group(), false));
         assertFalse(
-                RemoteSession.needsCycleNow(began, replica.group(), true),
+                RemoteTasks.needsCycleNow(began, replica.group(), true),
                 "a failed cycle waits for its backoff");
         cycle(replica, primary);
-        assertFalse(RemoteSession.needsCycleNow(began, replica.group(), false));
+        assertFalse(RemoteTasks.needsCycleNow(began, replica.group(), false));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.ashlar.ops.action.rewrite;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
@@ -15,11 +15,14 @@ import io.ashlar.ops.backup.BackupHold;
 import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.tool.IfEnded;
-import io.ashlar.ops.work.Attempt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -102,25 +105,27 @@ public final class RestoreHolds {
     private static Optional<String> tryRelease(
             ClusterAccess cluster, UUID id, RewriteSource source, Duration timeout) {
         String volume = VolumeExports.parseSnapshotName(source.name()).volume();
-        Attempt.Work<List<Hold>> work =
-                () ->
+        FutureTask<List<Hold>> release =
+                new FutureTask<>(() ->
                         BackupStoreAccess.of(source)
-                                .use(cluster, _ -> {}, backups -> backups.release(volume, id));
-        Attempt<List<Hold>> release = Attempt.start("release-hold", work);
-        if (!release.awaitEnd(timeout)) {
-            release.cancel();
+                                .use(cluster, _ -> {}, backups -> backups.release(volume, id)));
+        Thread.startVirtualThread(release);
+        try {
+            var _ = release.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return Optional.empty();
+        } catch (TimeoutException _) {
             return Optional.of(
-                    Thread.currentThread().isInterrupted()
-                            ? "the command was interrupted"
-                            : "the store has not answered within %d s"
-                                    .formatted(timeout.toSeconds()));
+                    "the store has not answered within %d s".formatted(timeout.toSeconds()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.of("the command was interrupted");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof StorageException cause) {
+                return Optional.of(String.valueOf(cause.getMessage()));
+            }
+            throw new IllegalStateException(e);
+        } finally {
+            release.cancel(true);
         }
-        return release.failure()
-                .map(cause -> {
-                    if (cause instanceof StorageException) {
-                        return String.valueOf(cause.getMessage());
-                    }
-                    throw new IllegalStateException(cause);
-                });
     }
 }

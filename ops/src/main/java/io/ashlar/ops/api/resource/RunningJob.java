@@ -14,7 +14,8 @@ import io.ashlar.ops.api.http.Problem;
 import io.ashlar.ops.api.route.Bodies;
 import io.ashlar.ops.api.route.TokenClient;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.work.Claim;
+import io.ashlar.ops.work.Outcome;
+import io.ashlar.ops.work.Task;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,14 +23,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One attempt at a job. It must renew the job's row to keep working: once it counts as interrupted,
  * the metadata group refuses it for good. Thread-safe.
  */
-final class RunningJob implements Claim, Progress, TokenClient.Attempt {
+final class RunningJob extends Task<OperationRow, JobResult>
+        implements Progress, TokenClient.Attempt {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RunningJob.class);
 
     /** How long a renewal proves that this attempt is the current one. */
     private static final Duration TRUSTED = OperationRow.TIMEOUT.dividedBy(3);
@@ -54,10 +61,9 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
     private final TokenClient cluster;
     private final LongSupplier clock;
     private final PathRedaction redaction;
+    private final Function<RunningJob, JobResult> work;
     private final Set<String> warnings = new CopyOnWriteArraySet<>();
-    private volatile double fraction;
     private volatile boolean queued;
-    private volatile boolean cancelled;
     private volatile long confirmedAtNanos;
 
     /** A job that copies no data has nothing to clean up, so any query may end it. */
@@ -74,10 +80,14 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
             OperationRow row,
             PathRedaction redaction,
             LongSupplier clock,
-            long requestedAtNanos) {
+            long requestedAtNanos,
+            Function<RunningJob, JobResult> work) {
+        OperationAttempt attempt = new OperationAttempt(row.id(), row.attempt());
+        super("job", attempt, attempt, row);
+        this.work = work;
         this.group = group;
         this.row = row;
-        this.attempt = new OperationAttempt(row.id(), row.attempt());
+        this.attempt = attempt;
         this.cluster = caller.forAttempt(this);
         this.redaction = redaction;
         this.clock = clock;
@@ -112,13 +122,18 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
     }
 
     @Override
-    public void heartbeat() {
+    protected JobResult run() {
+        return work.apply(this);
+    }
+
+    @Override
+    protected void renew(OperationRow started) {
         renew();
         pollCancellation();
     }
 
     @Override
-    public boolean isOverdue() {
+    protected boolean isOverdue() {
         return clock.getAsLong() - confirmedAtNanos > OVERDUE.toNanos();
     }
 
@@ -136,7 +151,7 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
     /** The interrupt that has stopped a cancelled copy must not also stop its clean-up. */
     @Override
     public void beforeCommand() {
-        if (cancelled) {
+        if (isCancelled()) {
             boolean _ = Thread.interrupted();
         }
     }
@@ -162,7 +177,7 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
         long sentAt = clock.getAsLong();
         update(
                 OperationRow.State.RUNNING,
-                fraction,
+                progress(),
                 queued ? OperationRow.QUEUED : "",
                 Optional.empty());
         confirmedAtNanos = sentAt;
@@ -181,24 +196,8 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
                 .operations()
                 .stream()
                 .anyMatch(OperationRow::cancelling)) {
-            cancelled = true;
+            cancelAfterStep();
         }
-    }
-
-    @Override
-    public boolean isCancelled() {
-        return cancelled;
-    }
-
-    /** Makes the work of a cancelled job fail, so that it cleans up as after any other failure. */
-    void checkNotCancelled() {
-        if (cancelled) {
-            throw cancellation();
-        }
-    }
-
-    static StorageException cancellation() {
-        return new StorageException(ErrorCode.CONFLICT, OperationRow.CANCELLED);
     }
 
     void warn(String warning) {
@@ -209,7 +208,7 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
 
     @Override
     public void show(double done, long bytes) {
-        fraction = done;
+        advance(done);
         if (done < 1) {
             checkNotCancelled();
         }
@@ -217,6 +216,27 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
 
     @Override
     public void end() {}
+
+    @Override
+    protected void report(Outcome<JobResult> result) {
+        switch (result) {
+            case Outcome.Returned<JobResult>(JobResult value) -> succeed(value);
+            case Outcome.Failed<JobResult>(StorageException cause) -> fail(cause);
+            case Outcome.Failed<JobResult>(Throwable cause) -> {
+                LOG.error("{} failed with an internal error", this, cause);
+                fail(
+                        new StorageException(
+                                ErrorCode.IO,
+                                "internal error: see the log of the API instance",
+                                cause));
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "job " + id();
+    }
 
     void succeed(JobResult result) {
         String text = Bodies.write(result.withWarnings(List.copyOf(warnings)));
@@ -227,14 +247,14 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
     void fail(StorageException cause) {
         String message = String.valueOf(cause.getMessage());
         String prefix =
-                cancelled && !message.startsWith(OperationRow.CANCELLED)
+                isCancelled() && !message.startsWith(OperationRow.CANCELLED)
                         ? OperationRow.CANCELLED + ": "
                         : "";
         String text = shown(prefix + message, MAX_ERROR_LENGTH);
         Answers.retryWhileUnavailable(() ->
                 update(
                         OperationRow.State.FAILED,
-                        fraction,
+                        progress(),
                         text,
                         Optional.of(Problem.codeOf(cause))));
     }
@@ -248,7 +268,7 @@ final class RunningJob implements Claim, Progress, TokenClient.Attempt {
     private String shown(String message, int length) {
         String text =
                 redaction.applyAndLog(
-                        "job " + id(), COMMAND_LINE_ADVICE.matcher(message).replaceAll(""));
+                        toString(), COMMAND_LINE_ADVICE.matcher(message).replaceAll(""));
         return text.length() <= length ? text : text.substring(0, length) + "...";
     }
 }

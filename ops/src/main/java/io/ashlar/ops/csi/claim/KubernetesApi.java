@@ -1,6 +1,5 @@
 package io.ashlar.ops.csi.claim;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.Events;
@@ -9,12 +8,12 @@ import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.PersistentVolumes;
 import io.ashlar.ops.csi.kubernetes.Ref;
 import io.ashlar.ops.csi.service.Names;
-import io.ashlar.ops.work.Claim;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** Reads claims and their volumes from the Kubernetes API. */
 public final class KubernetesApi implements Kubernetes {

@@ -23,7 +23,8 @@ import io.ashlar.ops.action.rewrite.VolumeRewrite;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.csi.service.ClusterCalls;
-import io.ashlar.ops.work.Attempt;
+import io.ashlar.ops.work.Task;
+import io.ashlar.ops.work.Worker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,14 +73,13 @@ public final class Restores implements AutoCloseable {
             boolean encrypted,
             boolean instant) {}
 
-    private record Started(Request request, Restore work, Attempt<String> attempt) {}
-
     private record Failure(Request request, String message) {}
 
     private final ClusterCalls cluster;
     private final Supplier<WrappedKey> newKey;
     private final Duration callTime;
-    private final Map<String, Started> attempts = new ConcurrentHashMap<>();
+    private final Worker<Restore> worker =
+            new Worker<>(Worker.PLATFORM, Worker.UNLIMITED, Worker.UNTIL_END);
 
     /** The last failed attempt for each volume, until one succeeds or the restore is discarded. */
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
@@ -114,20 +114,15 @@ public final class Restores implements AutoCloseable {
      */
     void restore(Request request) {
         String volume = request.volume();
-        Started started = attempts.get(volume);
-        if (started == null || !started.request().equals(request)) {
+        Restore started = worker.find(volume).orElse(null);
+        if (started == null || !started.request.equals(request)) {
             stop(volume, row -> !isCopyOf(row, request.source()));
             Optional<VolumeRow> existing = find(volume);
             if (existing.filter(row -> claimOf(row).isEmpty()).isPresent()) {
                 return;
             }
-            Restore work = new Restore(request, /* copied= */ existing.isPresent());
-            started =
-                    new Started(
-                            request,
-                            work,
-                            Attempt.startOnPlatformThread("restore-" + volume, work, () -> {}));
-            attempts.put(volume, started);
+            started = new Restore(request, /* copied= */ existing.isPresent());
+            worker.start(started, () -> {});
         }
         Optional<Throwable> failure = await(started);
         if (failure.isPresent()) {
@@ -140,8 +135,8 @@ public final class Restores implements AutoCloseable {
 
     /** Returns the source of a restore that has begun, and whose volume no call has returned. */
     Optional<String> sourceOf(String volume) {
-        return Optional.ofNullable(attempts.get(volume))
-                .map(Started::request)
+        return worker.find(volume)
+                .map(Restore::arguments)
                 .or(() -> Optional.ofNullable(failures.get(volume)).map(Failure::request))
                 .map(request -> request.source().toString())
                 .or(() ->
@@ -185,11 +180,11 @@ public final class Restores implements AutoCloseable {
      * Cancels a restore. Deletes its volume if it is partial, or unwanted and was never returned.
      */
     private void stop(String volume, Predicate<VolumeRow> unwanted) {
-        Started started = attempts.get(volume);
-        if (started != null) {
-            started.attempt().cancelAfterStep();
-            Optional<Throwable> _ = await(started);
-        }
+        worker.find(volume)
+                .ifPresent(started -> {
+                    started.cancelAfterStep();
+                    Optional<Throwable> _ = await(started);
+                });
         try {
             find(volume)
                     .filter(row ->
@@ -222,7 +217,7 @@ public final class Restores implements AutoCloseable {
     Map<String, ClaimName> begun() {
         Map<String, ClaimName> claims = new HashMap<>();
         failures.forEach((volume, failure) -> claims.put(volume, failure.request().claim()));
-        attempts.forEach((volume, started) -> claims.put(volume, started.request().claim()));
+        worker.tasks().forEach(task -> claims.put(task.request.volume(), task.request.claim()));
         return claims;
     }
 
@@ -246,12 +241,12 @@ public final class Restores implements AutoCloseable {
     }
 
     /** Waits for the end of an attempt, forgets it, and returns its failure. */
-    private Optional<Throwable> await(Started started) {
-        if (!started.attempt().awaitEnd(callTime)) {
-            throw started.work().inProgress();
+    private Optional<Throwable> await(Restore started) {
+        if (!started.awaitEnd(callTime)) {
+            throw started.inProgress();
         }
-        attempts.remove(started.request().volume());
-        return started.attempt().failure();
+        worker.release(started);
+        return started.failure();
     }
 
     private static RuntimeException described(Request request, Throwable failure) {
@@ -268,33 +263,28 @@ public final class Restores implements AutoCloseable {
 
     @Override
     public void close() {
-        attempts.values().forEach(started -> started.attempt().cancelAfterStep());
+        worker.tasks().forEach(Restore::cancelAfterStep);
     }
 
     /** The work of one attempt at a restore. It returns the volume's name. */
-    private final class Restore implements Attempt.Work<String>, Progress {
+    private final class Restore extends Task<Request, String> implements Progress {
         private final Request request;
         private final boolean copied;
         private volatile String state = "searching the store";
-        private volatile boolean cancelled;
 
         Restore(Request request, boolean copied) {
+            super("restore", request.volume(), request, request);
             this.request = request;
             this.copied = copied;
         }
 
         @Override
-        public String run() {
+        protected String run() {
             if (copied) {
                 return withPermit(lookups, this::releaseHold);
             }
             Backup backup = withPermit(lookups, this::lookUp);
             return withPermit(request.instant() ? lookups : copies, () -> copy(backup));
-        }
-
-        @Override
-        public void cancel() {
-            cancelled = true;
         }
 
         /** A controller may have died between the end of the copy and the release of its hold. */
@@ -324,7 +314,8 @@ public final class Restores implements AutoCloseable {
             return new CallFailure(
                     Status.ABORTED,
                     "the restore of '%s' is in progress: %s%s"
-                            .formatted(request.source(), cancelled ? "stopping" : state, earlier));
+                            .formatted(
+                                    request.source(), isCancelled() ? "stopping" : state, earlier));
         }
 
         private Backup lookUp() {
@@ -414,11 +405,5 @@ public final class Restores implements AutoCloseable {
 
         @Override
         public void end() {}
-
-        private void checkNotCancelled() {
-            if (cancelled) {
-                throw new StorageException(ErrorCode.CONFLICT, "the restore was cancelled");
-            }
-        }
     }
 }

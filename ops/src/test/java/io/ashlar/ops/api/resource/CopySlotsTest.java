@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.ops.backup.StoreActivity;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +126,8 @@ class CopySlotsTest {
                                 "tenant",
                                 "b",
                                 () -> {
-                                    throw RunningJob.cancellation();
+                                    throw new StorageException(
+                                            ErrorCode.CONFLICT, OperationRow.CANCELLED);
                                 },
                                 () -> started.add("b")));
         submit("c");

@@ -60,7 +60,8 @@ class RunningJobTest {
                 answer.operations().getFirst(),
                 new PathRedaction(new ApiSettings(Optional.empty(), Map.of(), Optional.empty())),
                 clock,
-                clock.getAsLong());
+                clock.getAsLong(),
+                _ -> JobResult.NONE);
     }
 
     private static void assertFenced(ClusterAccess cluster) {

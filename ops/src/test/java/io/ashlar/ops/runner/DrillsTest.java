@@ -22,13 +22,16 @@ import io.ashlar.ops.backup.SampleBackups;
 import io.ashlar.ops.backup.SharedStores;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
-import io.ashlar.ops.work.Attempt;
+import io.ashlar.ops.work.Outcome;
+import io.ashlar.ops.work.Poller;
+import io.ashlar.ops.work.Task;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,33 +41,39 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A runner's drills against the real catalog, with work that ends on request. */
 @Timeout(60)
-class DrillSessionTest {
+class DrillsTest {
 
     private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
     private final FaultyClient client = new FaultyClient(catalog);
-    private final List<DrillRun> started = new ArrayList<>();
+    private final List<DrillRun> started = new CopyOnWriteArrayList<>();
     private final Semaphore proceed = new Semaphore(0);
-    private final Semaphore ended = new Semaphore(0);
-    private final DrillSession session = new DrillSession(1, client, this::work, ended::release);
+    private final Drills<Hanging> drills = new Drills<>(1, client, Hanging::new);
+    private final Poller<DrillRow, Hanging> poller = new Poller<>("test", client, drills);
     private int cancellations;
 
-    /** Work that ignores its cancellation, and then claims success. */
-    private Attempt.Work<Command.EndDrill> work(DrillRow drill, JobRow job) {
-        assertEquals(drill.job(), job.id());
-        DrillRun run = drill.run().orElseThrow();
-        started.add(run);
-        return new Attempt.Work<Command.EndDrill>() {
-            @Override
-            public Command.EndDrill run() {
-                proceed.acquireUninterruptibly();
-                return new Command.EndDrill(run, "", false);
-            }
+    /** A drill that ignores its cancellation, and then claims success. */
+    private final class Hanging extends Task<DrillRow, DrillRun> {
+        Hanging(DrillRow drill, JobRow job) {
+            super("drill", job.id(), drill.run().orElseThrow(), drill);
+            assertEquals(drill.job(), job.id());
+        }
 
-            @Override
-            public void cancel() {
-                cancellations++;
-            }
-        };
+        @Override
+        protected DrillRun run() {
+            started.add(arguments().run().orElseThrow());
+            proceed.acquireUninterruptibly();
+            return started.getLast();
+        }
+
+        @Override
+        protected void report(Outcome<DrillRun> result) {
+            client.submit(new Command.EndDrill(started.getLast(), "", false));
+        }
+
+        @Override
+        protected void onCancel() {
+            cancellations++;
+        }
     }
 
     private void schedule(String store) {
@@ -84,20 +93,20 @@ class DrillSessionTest {
         return ((Answer.Drills) client.ask(new Query.ListDrills(List.of()))).drills().getFirst();
     }
 
-    private void finishWork() throws InterruptedException {
+    private void finishWork() {
         proceed.release();
-        ended.acquire();
+        assertTrue(drills.worker().tasks().getFirst().awaitEnd(Duration.ofMinutes(1)));
     }
 
     @Test
-    void aDrillRunsOnceAlthoughRepliesAreLost() throws InterruptedException {
+    void aDrillRunsOnceAlthoughRepliesAreLost() {
         schedule("/backups");
         client.on(Command.class).loseReply();
-        assertThrows(StorageException.class, session::step);
-        session.step();
+        assertThrows(StorageException.class, poller::step);
+        poller.step();
         finishWork();
-        assertThrows(StorageException.class, session::step);
-        assertFalse(session.step());
+        assertThrows(StorageException.class, poller::step);
+        poller.step();
 
         assertEquals(1, started.size());
         assertEquals(0, cancellations);
@@ -105,32 +114,31 @@ class DrillSessionTest {
     }
 
     @Test
-    void aDrillThatOutlivesItsSessionDoesNotCountAndTheNextWaitsForItsEnd()
-            throws InterruptedException {
+    void aDrillThatOutlivesItsSessionDoesNotCountAndTheNextWaitsForItsEnd() {
         schedule("/backups");
-        assertTrue(session.step());
-        session.step();
+        poller.step();
+        poller.step();
         catalog.submit(new Command.RemoveRunner(1, true));
         catalog.submit(new Command.RegisterRunner(1, "r1"));
-        session.step();
-        session.step();
+        poller.step();
+        poller.step();
         assertEquals(1, cancellations);
         assertFalse(row().state().running());
 
         finishWork();
-        assertTrue(session.step());
-        session.step();
-        assertEquals(List.of(1L, 2L), started.stream().map(DrillRun::epoch).toList());
+        poller.step();
+        poller.step();
         assertEquals(0, row().state().succeededMillis());
         finishWork();
-        session.step();
+        assertEquals(List.of(1L, 2L), started.stream().map(DrillRun::epoch).toList());
+        poller.step();
         assertEquals("", row().failure());
     }
 
     @Test
     void aMissingKeyFileOrStoreIsTheDrillsFailure(@TempDir Path directory) {
         schedule(directory.resolve("absent").toString());
-        session.step();
+        poller.step();
         BackupJob.Context context =
                 new BackupJob.Context(
                         client,
@@ -162,9 +170,9 @@ class DrillSessionTest {
     @Test
     void onlyTheHoldsOfThisClustersEndedDrillsAreReleased(@TempDir Path directory) {
         schedule("/backups");
-        session.step();
+        poller.step();
         DrillRun running = row().run().orElseThrow();
-        RunCalls calls = new RunCalls(client, RunnerClock.SYSTEM);
+        RunCalls calls = new RunCalls(client, RunnerClock.SYSTEM, () -> false);
         DrillHolds holds = DrillHolds.of(new ClusterId(new UUID(1, 2)), calls);
         DrillRun earlier = new DrillRun(running.job(), 0, 1);
         Set<UUID> kept =

@@ -22,6 +22,7 @@ import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoreActivity;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
+import io.ashlar.ops.work.Poller;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A runner against the real catalog, with a store that records calls and fails on request. */
 @Timeout(60)
-class RunnerSessionTest {
+class BackupRunsTest {
 
     private static final long ID = 1;
     private static final long SPARE = RunnerRow.partnerOf(ID);
@@ -54,7 +55,6 @@ class RunnerSessionTest {
     private final Map<String, Runnable> during = new ConcurrentHashMap<>();
     private final Map<String, Long> stored = new ConcurrentHashMap<>();
     private final Map<Long, Boolean> busy = new ConcurrentHashMap<>();
-    private final Semaphore ended = new Semaphore(0);
     private final AtomicLong nanos = new AtomicLong();
 
     private final RunnerClock clock =
@@ -116,17 +116,18 @@ class RunnerSessionTest {
     }
 
     private final TableExports exports = new TableExports(clock);
-    private final RunnerSession session =
-            new RunnerSession(
+    private final BackupRuns runs =
+            new BackupRuns(
                     ID,
                     "r1",
                     new BackupJob.Context(
                             metadata, Optional.empty(), (_, _) -> new Store(), exports, clock),
                     Duration.ZERO,
                     new Metrics(),
-                    ended::release);
+                    () -> {});
+    private final Poller<JobRow, BackupJob> poller = new Poller<>("test", metadata, runs);
 
-    RunnerSessionTest() {
+    BackupRunsTest() {
         metadata.on(Query.RunnerHeartbeat.class)
                 .before(beat -> busy.put(beat.runner(), beat.busy()));
     }
@@ -136,20 +137,28 @@ class RunnerSessionTest {
     }
 
     private void startRun() {
-        session.step();
+        poller.step();
         catalog.start(ID);
-        session.step();
+        poller.step();
     }
 
-    private JobState finishRun() throws InterruptedException {
-        ended.acquire();
-        assertTrue(session.step());
+    private void awaitEnd(long session) {
+        assertTrue(runs.worker().find(session).orElseThrow().awaitEnd(Duration.ofMinutes(1)));
+    }
+
+    private void awaitAll() {
+        runs.worker().running().forEach(run -> assertTrue(run.awaitEnd(Duration.ofMinutes(1))));
+    }
+
+    private JobState finishRun() {
+        awaitEnd(ID);
+        poller.step();
         assertFalse(catalog.job().state().running());
         assertEquals(List.of(), catalog.snapshots());
         return catalog.job().state();
     }
 
-    private JobState completeRun() throws InterruptedException {
+    private JobState completeRun() {
         startRun();
         return finishRun();
     }
@@ -307,10 +316,10 @@ class RunnerSessionTest {
         schedule(THREE, "data");
         during.put("save data", () -> metadata.on(Command.class).times(3).loseReply());
         startRun();
-        ended.acquire();
+        awaitAll();
         metadata.on(Command.class).times(1).loseReply();
-        assertThrows(StorageException.class, session::step);
-        session.step();
+        assertThrows(StorageException.class, poller::step);
+        poller.step();
         assertEquals(List.of("save data", "tables", "prune 3", "close"), calls);
         assertEquals(
                 catalog.job().state().startedMillis(), catalog.job().state().succeededMillis());
@@ -324,9 +333,9 @@ class RunnerSessionTest {
         catalog.submit(new Command.RegisterRunner(2, "r2"));
         catalog.start(2);
         release.release();
-        ended.acquire();
-        session.step();
-        session.step();
+        awaitAll();
+        poller.step();
+        poller.step();
         assertEquals(List.of("save data", "interrupted false", "close"), calls);
         assertTrue(catalog.job().state().runningIn(2));
         assertEquals(1, catalog.snapshots().size());
@@ -340,11 +349,11 @@ class RunnerSessionTest {
         catalog.submit(new Command.RemoveJob(catalog.job().id()));
         schedule(THREE, "log");
         assertEquals("", completeRun().failure());
-        assertFalse(session.reading(0).busy());
-        assertEquals(1, session.reading(0).cancelledRuns());
+        assertFalse(runs.reading(0).busy());
+        assertEquals(1, runs.reading(0).cancelledRuns());
         calls.clear();
         release.release();
-        ended.acquire();
+        awaitAll();
         assertEquals(List.of("interrupted true", "close"), calls);
     }
 
@@ -359,7 +368,7 @@ class RunnerSessionTest {
     /**
      * Starts a run that is blocked until the result is released, and lets the spare session open.
      */
-    private Semaphore openSpare(RunnerSessions sessions) throws InterruptedException {
+    private Semaphore openSpare() throws InterruptedException {
         schedule(THREE, "data");
         schedule(THREE, "log");
         Semaphore entered = new Semaphore(0);
@@ -370,16 +379,16 @@ class RunnerSessionTest {
                     entered.release();
                     release.acquireUninterruptibly();
                 });
-        sessions.step();
+        poller.step();
         catalog.start(jobs().jobs().getFirst(), ID);
-        sessions.step();
+        poller.step();
         entered.acquire();
-        sessions.step();
+        poller.step();
         assertEquals(List.of(ID), sessionIds());
 
         clock.pause(StoreActivity.BLOCKED_AFTER);
-        sessions.step();
-        sessions.step();
+        poller.step();
+        poller.step();
         assertEquals(List.of(ID, SPARE), sessionIds());
         assertEquals(Map.of(ID, true, SPARE, false), busy);
         return release;
@@ -387,19 +396,18 @@ class RunnerSessionTest {
 
     @Test
     void aBlockedRunDelaysNoOtherAndContinuesWhenItsStoreAnswers() throws Exception {
-        RunnerSessions sessions = new RunnerSessions(session);
-        Semaphore release = openSpare(sessions);
+        Semaphore release = openSpare();
         catalog.start(jobs().jobs().getLast(), SPARE);
-        sessions.step();
-        ended.acquire();
-        sessions.step();
+        poller.step();
+        awaitEnd(SPARE);
+        poller.step();
         assertEquals(Set.of("log"), stored.keySet());
         assertFalse(jobs().jobs().getLast().state().running());
 
         release.release();
-        ended.acquire();
-        sessions.step();
-        sessions.step();
+        awaitAll();
+        poller.step();
+        poller.step();
         assertEquals(List.of(ID), sessionIds());
         jobs().jobs().forEach(job -> assertEquals("", job.state().failure()));
         assertEquals(Set.of("data", "log"), stored.keySet());
@@ -407,17 +415,16 @@ class RunnerSessionTest {
 
     @Test
     void aJobThatIsAssignedToAClosingSpareSessionIsCompleted() throws Exception {
-        RunnerSessions sessions = new RunnerSessions(session);
-        openSpare(sessions).release();
-        ended.acquire();
-        sessions.step();
+        openSpare().release();
+        awaitAll();
+        poller.step();
         assertEquals(true, busy.get(SPARE));
 
         catalog.start(jobs().jobs().getLast(), SPARE);
-        sessions.step();
-        ended.acquire();
-        sessions.step();
-        sessions.step();
+        poller.step();
+        awaitEnd(SPARE);
+        poller.step();
+        poller.step();
         assertEquals(List.of(ID), sessionIds());
         assertEquals("", jobs().jobs().getLast().state().failure());
         assertEquals(Set.of("data", "log"), stored.keySet());
@@ -425,9 +432,8 @@ class RunnerSessionTest {
 
     @Test
     void aRunnerThatShutsDownEndsBothSessions() throws Exception {
-        RunnerSessions sessions = new RunnerSessions(session);
-        Semaphore release = openSpare(sessions);
-        sessions.end();
+        Semaphore release = openSpare();
+        Poller.closeAll(List.of(poller), Duration.ZERO);
         release.release();
         assertEquals(List.of(), sessionIds());
     }
@@ -435,19 +441,18 @@ class RunnerSessionTest {
     @Test
     void noRunStartsBesideTooManyCancelledOnes() throws Exception {
         List<Semaphore> releases = new ArrayList<>();
-        for (int run = 0; run <= RunnerSession.MAX_CANCELLED; run++) {
+        for (int run = 0; run <= BackupRuns.MAX_CANCELLED; run++) {
             schedule(THREE, "data");
             releases.add(startBlockedRun());
             catalog.submit(new Command.RemoveJob(catalog.job().id()));
         }
         schedule(THREE, "log");
-        startRun();
 
         assertEquals(
                 "runner 'r1' is still busy with 4 cancelled backups: restart it if this lasts",
-                catalog.job().state().failure());
+                completeRun().failure());
         releases.forEach(Semaphore::release);
-        ended.acquire(releases.size());
+        awaitAll();
         assertEquals("", completeRun().failure());
     }
 
@@ -457,9 +462,9 @@ class RunnerSessionTest {
         var outage = metadata.on(Command.class).times(1000);
         during.put("save data", outage::loseReply);
         startRun();
-        ended.acquire();
+        awaitAll();
         outage.end();
-        session.step();
+        poller.step();
 
         String failure = catalog.job().state().failure();
         assertTrue(failure.contains("has not answered a request for 15 minutes"), failure);
@@ -469,7 +474,7 @@ class RunnerSessionTest {
     void aRunnerThatShutsDownHandsItsJobBackAtOnce() throws Exception {
         schedule(THREE, "data");
         Semaphore release = startBlockedRun();
-        session.end();
+        Poller.closeAll(List.of(poller), Duration.ZERO);
         release.release();
         assertTrue(catalog.job().state().requested());
         assertEquals(List.of(), catalog.snapshots());
@@ -507,22 +512,21 @@ class RunnerSessionTest {
                     entered.release();
                     release.acquireUninterruptibly();
                 });
-        RunnerSessions sessions = new RunnerSessions(session);
-        sessions.step();
+        poller.step();
         catalog.start(jobs().jobs().getFirst(), ID);
-        sessions.step();
+        poller.step();
         entered.acquire();
         clock.pause(RunnerRow.LONG_RUN.minusSeconds(1));
-        sessions.step();
+        poller.step();
         assertEquals(List.of(ID), sessionIds());
 
         clock.pause(Duration.ofSeconds(1));
-        sessions.step();
+        poller.step();
         catalog.start(jobs().jobs().getLast(), SPARE);
-        sessions.step();
-        ended.acquire();
+        poller.step();
+        awaitEnd(SPARE);
         assertTrue(stored.containsKey("log"));
         release.release();
-        ended.acquire();
+        awaitAll();
     }
 }
