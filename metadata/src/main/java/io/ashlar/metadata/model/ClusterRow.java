@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.KnownIds;
 import java.util.Optional;
@@ -43,78 +44,48 @@ public record ClusterRow(
 
     /** Returns a copy with the balancer enabled or disabled, which ends {@link #rebuilt}. */
     public ClusterRow withBalancerEnabled(boolean enabled) {
-        return new ClusterRow(
-                id, next, settings, snapshotsEnded, spared, enabled, nextNvmeSlot, false);
+        return copy().with(ClusterRow::balancerEnabled, enabled)
+                .with(ClusterRow::rebuilt, false)
+                .build();
     }
 
     /** Returns a copy for rebuilt tables. The balancer is off, because device classes are lost. */
     public ClusterRow asRebuilt() {
-        return new ClusterRow(
-                id, next, settings, snapshotsEnded, spared, false, nextNvmeSlot, true);
+        return copy().with(ClusterRow::balancerEnabled, false)
+                .with(ClusterRow::rebuilt, true)
+                .build();
     }
 
     /** Returns a copy whose search for a free NVMe slot starts at this one. */
     public ClusterRow withNextNvmeSlot(int slot) {
-        return new ClusterRow(
-                id, next, settings, snapshotsEnded, spared, balancerEnabled, slot, rebuilt);
+        return copy().with(ClusterRow::nextNvmeSlot, slot).build();
     }
 
     /** Returns a copy with this cluster id. */
     public ClusterRow withId(ClusterId cluster) {
-        return new ClusterRow(
-                Optional.of(cluster),
-                next,
-                settings,
-                snapshotsEnded,
-                spared,
-                balancerEnabled,
-                nextNvmeSlot,
-                rebuilt);
+        return copy().with(ClusterRow::id, Optional.of(cluster)).build();
     }
 
     /** Returns a copy with these id counters. */
     public ClusterRow withNext(Counters counters) {
-        return new ClusterRow(
-                id,
-                counters,
-                settings,
-                snapshotsEnded,
-                spared,
-                balancerEnabled,
-                nextNvmeSlot,
-                rebuilt);
+        return copy().with(ClusterRow::next, counters).build();
     }
 
     /** Returns a copy with these settings. */
     public ClusterRow withSettings(ClusterSettings changed) {
-        return new ClusterRow(
-                id, next, changed, snapshotsEnded, spared, balancerEnabled, nextNvmeSlot, rebuilt);
+        return copy().with(ClusterRow::settings, changed).build();
     }
 
     /** Returns a copy that counts {@code more} additional removed snapshots. */
     public ClusterRow withSnapshotsEnded(int more) {
-        return new ClusterRow(
-                id,
-                next,
-                settings,
-                snapshotsEnded + more,
-                spared,
-                balancerEnabled,
-                nextNvmeSlot,
-                rebuilt);
+        return copy().with(ClusterRow::snapshotsEnded, snapshotsEnded + more).build();
     }
 
     /** Returns a copy whose counters jump to {@code beyond}, and that records the skipped ids. */
     public ClusterRow sparing(Counters beyond) {
-        return new ClusterRow(
-                id,
-                beyond,
-                settings,
-                snapshotsEnded,
-                spared.and(next, beyond),
-                balancerEnabled,
-                nextNvmeSlot,
-                rebuilt);
+        return copy().with(ClusterRow::next, beyond)
+                .with(ClusterRow::spared, spared.and(next, beyond))
+                .build();
     }
 
     /** Returns the mirror ids that these tables have allocated. */
@@ -125,5 +96,9 @@ public record ClusterRow(
     /** Returns the snapshot ids that these tables have allocated. */
     public KnownIds knownSnapshots() {
         return new KnownIds(next.nextVolume(), spared.volumes());
+    }
+
+    private Copy<ClusterRow> copy() {
+        return Copy.of(ClusterRow.class, this);
     }
 }

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -61,12 +61,12 @@ public record DeviceRow(
 
     /** Returns a copy with this state. */
     public DeviceRow withState(DeviceState next) {
-        return copy(row -> row.state = next);
+        return copy().with(DeviceRow::state, next).build();
     }
 
     /** Returns a copy with this class. */
     public DeviceRow withDeviceClass(Optional<DeviceClass> next) {
-        return copy(row -> row.deviceClass = next);
+        return copy().with(DeviceRow::deviceClass, next).build();
     }
 
     /** Returns the row after a class is assigned from this source, which may change nothing. */
@@ -77,17 +77,16 @@ public record DeviceRow(
             case CONFIGURATION ->
                     next.equals(configuredClass)
                             ? this
-                            : copy(row -> {
-                                row.deviceClass = next;
-                                row.configuredClass = next;
-                            });
+                            : copy().with(DeviceRow::deviceClass, next)
+                                    .with(DeviceRow::configuredClass, next)
+                                    .build();
             case DETECTION -> deviceClass.isPresent() ? this : withDeviceClass(next);
         };
     }
 
     /** Returns a copy with this draining flag. */
     public DeviceRow withDraining(boolean next) {
-        return copy(row -> row.draining = next);
+        return copy().with(DeviceRow::draining, next).build();
     }
 
     /**
@@ -95,17 +94,16 @@ public record DeviceRow(
      * the flags nor the class.
      */
     public DeviceRow withSettingsOf(DeviceRow stored) {
-        return copy(row -> {
-            row.deviceClass = stored.deviceClass;
-            row.draining = stored.draining;
-            row.configuredClass = stored.configuredClass;
-            row.slow = stored.slow;
-        });
+        return copy().with(DeviceRow::deviceClass, stored.deviceClass)
+                .with(DeviceRow::draining, stored.draining)
+                .with(DeviceRow::configuredClass, stored.configuredClass)
+                .with(DeviceRow::slow, stored.slow)
+                .build();
     }
 
     /** Returns a copy with this slow flag. */
     public DeviceRow withSlow(boolean next) {
-        return copy(row -> row.slow = next);
+        return copy().with(DeviceRow::slow, next).build();
     }
 
     /** Returns the ids of the slow devices among these. */
@@ -116,36 +114,7 @@ public record DeviceRow(
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private DeviceRow copy(Consumer<Draft> change) {
-        Draft row = new Draft(this);
-        change.accept(row);
-        return new DeviceRow(
-                id,
-                server,
-                path,
-                capacityBytes,
-                row.state,
-                generation,
-                row.deviceClass,
-                row.draining,
-                row.configuredClass,
-                row.slow);
-    }
-
-    /** The components that a copy can change. */
-    private static final class Draft {
-        DeviceState state;
-        Optional<DeviceClass> deviceClass;
-        boolean draining;
-        Optional<DeviceClass> configuredClass;
-        boolean slow;
-
-        Draft(DeviceRow row) {
-            state = row.state;
-            deviceClass = row.deviceClass;
-            draining = row.draining;
-            configuredClass = row.configuredClass;
-            slow = row.slow;
-        }
+    private Copy<DeviceRow> copy() {
+        return Copy.of(DeviceRow.class, this);
     }
 }

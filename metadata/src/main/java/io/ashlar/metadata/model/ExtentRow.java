@@ -1,12 +1,12 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -139,19 +139,17 @@ public record ExtentRow(
 
     /** Returns a copy with this in-sync set and the next set version. */
     public ExtentRow withInSync(List<MirrorId> members) {
-        return copy(row -> {
-            row.inSync = members;
-            row.setVersion = setVersion + 1;
-        });
+        return copy().with(ExtentRow::inSync, members)
+                .with(ExtentRow::setVersion, setVersion + 1)
+                .build();
     }
 
     /** Returns a copy with these mirrors, retiring mirrors and plan version. */
     public ExtentRow withPlan(List<MirrorId> all, List<MirrorId> leaving, long version) {
-        return copy(row -> {
-            row.mirrors = all;
-            row.retiring = leaving;
-            row.planVersion = version;
-        });
+        return copy().with(ExtentRow::mirrors, all)
+                .with(ExtentRow::retiring, leaving)
+                .with(ExtentRow::planVersion, version)
+                .build();
     }
 
     /**
@@ -159,12 +157,13 @@ public record ExtentRow(
      * version.
      */
     public ExtentRow withMoveStarted(MirrorMove started) {
-        return copy(row -> {
-            row.mirrors = Stream.concat(mirrors.stream(), Stream.of(started.to())).toList();
-            row.retiring = List.of(started.from());
-            row.planVersion = planVersion + 1;
-            row.move = Optional.of(started);
-        });
+        return copy().with(
+                        ExtentRow::mirrors,
+                        Stream.concat(mirrors.stream(), Stream.of(started.to())).toList())
+                .with(ExtentRow::retiring, List.of(started.from()))
+                .with(ExtentRow::planVersion, planVersion + 1)
+                .with(ExtentRow::move, Optional.of(started))
+                .build();
     }
 
     /** Returns the number of in-sync mirrors that are not retiring. */
@@ -174,10 +173,9 @@ public record ExtentRow(
 
     /** Returns a copy with this epoch history and count of lossy activations. */
     public ExtentRow withHistory(List<EpochStart> epochs, long lossy) {
-        return copy(row -> {
-            row.history = epochs;
-            row.lossyActivations = lossy;
-        });
+        return copy().with(ExtentRow::history, epochs)
+                .with(ExtentRow::lossyActivations, lossy)
+                .build();
     }
 
     /** Whether {@link #losses} covers every lossy activation. */
@@ -187,15 +185,14 @@ public record ExtentRow(
 
     /** Returns a copy with this loss history. */
     public ExtentRow withLosses(LossHistory recorded) {
-        return copy(row -> row.losses = recorded);
+        return copy().with(ExtentRow::losses, recorded).build();
     }
 
     /** Returns a copy with this number of losses reported to clients. */
     public ExtentRow withLossesTold(long told) {
-        return copy(row -> {
-            row.lossesTold = told;
-            row.losses = losses.withTold(List.of());
-        });
+        return copy().with(ExtentRow::lossesTold, told)
+                .with(ExtentRow::losses, losses.withTold(List.of()))
+                .build();
     }
 
     /** The in-sync mirrors that were not rolled back. */
@@ -207,14 +204,14 @@ public record ExtentRow(
 
     /** Returns a copy whose flushed position is at least {@code position}. */
     public ExtentRow withFlushed(FlushedPosition position) {
-        return copy(row -> row.flushed = flushed.max(position));
+        return copy().with(ExtentRow::flushed, flushed.max(position)).build();
     }
 
     /** Returns a copy in which this in-sync mirror is marked as rolled back. */
     public ExtentRow withRolledBack(MirrorId mirror) {
         List<MirrorId> all =
                 Stream.concat(rolledBack.stream(), Stream.of(mirror)).distinct().toList();
-        return copy(row -> row.rolledBack = all);
+        return copy().with(ExtentRow::rolledBack, all).build();
     }
 
     /**
@@ -224,68 +221,14 @@ public record ExtentRow(
     public ExtentRow withOverride(OverrideRecord made) {
         List<OverrideRecord> all = new ArrayList<>(overrides);
         all.add(made);
-        return copy(row -> {
-            row.inSync = made.kept();
-            row.setVersion = setVersion + 1;
-            row.overrides = all.subList(Math.max(0, all.size() - MOST_OVERRIDES), all.size());
-            row.flushed = FlushedPosition.NONE;
-            row.rolledBack = List.of();
-        });
-    }
-
-    private ExtentRow copy(Consumer<Draft> change) {
-        Draft row = new Draft(this);
-        change.accept(row);
-        return new ExtentRow(
-                id,
-                volume,
-                index,
-                row.mirrors,
-                row.inSync,
-                row.setVersion,
-                row.history,
-                row.lossyActivations,
-                row.lossesTold,
-                row.retiring,
-                row.planVersion,
-                row.overrides,
-                row.flushed,
-                row.rolledBack,
-                row.losses,
-                row.move);
-    }
-
-    /** The components that a copy can change. */
-    private static final class Draft {
-        List<MirrorId> mirrors;
-        List<MirrorId> inSync;
-        long setVersion;
-        List<EpochStart> history;
-        long lossyActivations;
-        long lossesTold;
-        List<MirrorId> retiring;
-        long planVersion;
-        List<OverrideRecord> overrides;
-        FlushedPosition flushed;
-        List<MirrorId> rolledBack;
-        LossHistory losses;
-        Optional<MirrorMove> move;
-
-        Draft(ExtentRow row) {
-            mirrors = row.mirrors;
-            inSync = row.inSync;
-            setVersion = row.setVersion;
-            history = row.history;
-            lossyActivations = row.lossyActivations;
-            lossesTold = row.lossesTold;
-            retiring = row.retiring;
-            planVersion = row.planVersion;
-            overrides = row.overrides;
-            flushed = row.flushed;
-            rolledBack = row.rolledBack;
-            losses = row.losses;
-            move = row.move;
-        }
+        return copy().with(ExtentRow::inSync, made.kept())
+                .with(ExtentRow::setVersion, setVersion + 1)
+                .with(
+                        ExtentRow::overrides,
+                        all.subList(Math.max(0, all.size() - MOST_OVERRIDES), all.size()))
+                .with(ExtentRow::flushed, FlushedPosition.NONE)
+                .with(ExtentRow::rolledBack, List.of())
+                .build();
     }
 
     /** Whether an override has taken the extent back to before a snapshot point, or still may. */
@@ -298,5 +241,9 @@ public record ExtentRow(
                                 .anyMatch(start ->
                                         start.epoch() > cut.epoch()
                                                 && start.firstSeq() <= cut.seq()));
+    }
+
+    private Copy<ExtentRow> copy() {
+        return Copy.of(ExtentRow.class, this);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.VolumeId;
 import java.util.Optional;
 import java.util.UUID;
@@ -128,17 +129,7 @@ public record RewriteRow(
 
     /** Returns the row for an attempt that is to replace what another source has written. */
     public RewriteRow replacing() {
-        return new RewriteRow(
-                volume,
-                id,
-                source,
-                previous,
-                true,
-                imported,
-                attempt,
-                owner,
-                progress,
-                updatedAtMillis);
+        return copy().with(RewriteRow::replaced, true).build();
     }
 
     /**
@@ -158,22 +149,20 @@ public record RewriteRow(
 
     /** Returns the row after a heartbeat. */
     public RewriteRow updated(RewriteProgress next, long atMillis) {
-        return new RewriteRow(
-                volume, id, source, previous, replaced, imported, attempt, owner, next, atMillis);
+        return copy().with(RewriteRow::progress, next)
+                .with(RewriteRow::updatedAtMillis, atMillis)
+                .build();
     }
 
     /** Returns the row for tables that are imported from an export. */
     public RewriteRow asImported() {
-        return new RewriteRow(
-                volume,
-                id,
-                source,
-                previous,
-                replaced,
-                true,
-                attempt,
-                owner,
-                progress.withoutCheckpoint(),
-                0);
+        return copy().with(RewriteRow::imported, true)
+                .with(RewriteRow::progress, progress.withoutCheckpoint())
+                .with(RewriteRow::updatedAtMillis, 0)
+                .build();
+    }
+
+    private Copy<RewriteRow> copy() {
+        return Copy.of(RewriteRow.class, this);
     }
 }

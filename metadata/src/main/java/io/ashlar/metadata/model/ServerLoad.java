@@ -1,10 +1,10 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The part of a {@link ServerReport} that describes the server's load. Servers below the feature
@@ -113,166 +113,100 @@ public record ServerLoad(
 
     /** Returns a copy with these latencies. */
     public ServerLoad withDevices(List<DeviceLatency> next) {
-        return copy(load -> load.devices = next);
+        return copy().with(ServerLoad::devices, next).build();
     }
 
     /** Returns a copy with these mirror sizes. */
     public ServerLoad withMirrors(List<MirrorSize> next) {
-        return copy(load -> load.mirrors = next);
+        return copy().with(ServerLoad::mirrors, next).build();
     }
 
     /** Returns a copy with this copy activity. */
     public ServerLoad withCopying(boolean next) {
-        return copy(load -> load.copying = next);
+        return copy().with(ServerLoad::copying, next).build();
     }
 
     /** Returns a copy with these unreadable ranges. */
     public ServerLoad withUnreadable(List<UnreadableRange> next) {
-        return copy(load -> load.unreadable = next);
+        return copy().with(ServerLoad::unreadable, next).build();
     }
 
     /** Returns a copy with this demand for space. */
     public ServerLoad withDemand(SpaceDemand next) {
-        return copy(load -> load.demand = next);
+        return copy().with(ServerLoad::demand, next).build();
     }
 
     /** Returns a copy with this check. */
     public ServerLoad withCheck(MirrorCheck next) {
-        return copy(load -> load.check = Optional.of(next));
+        return copy().with(ServerLoad::check, Optional.of(next)).build();
     }
 
     /** Returns a copy with these stalled copies. */
     public ServerLoad withStalled(List<StalledCopy> next) {
-        return copy(load -> load.stalled = next);
+        return copy().with(ServerLoad::stalled, next).build();
     }
 
     /** Returns a copy with these sizes. */
     public ServerLoad withSizes(KnownSizes next) {
-        return copy(load -> load.sizes = Optional.of(next));
+        return copy().with(ServerLoad::sizes, Optional.of(next)).build();
     }
 
     /** Returns a copy with these rates. */
     public ServerLoad withGrowth(List<DeviceGrowth> next) {
-        return copy(load -> load.growth = next);
+        return copy().with(ServerLoad::growth, next).build();
     }
 
     /** Returns a copy with these checks of its devices. */
     public ServerLoad withDeviceChecks(DeviceChecks next) {
-        return copy(load -> load.deviceChecks = Optional.of(next));
+        return copy().with(ServerLoad::deviceChecks, Optional.of(next)).build();
     }
 
     /** Returns a copy with these paths. */
     public ServerLoad withPaths(KnownPaths next) {
-        return copy(load -> load.paths = Optional.of(next));
+        return copy().with(ServerLoad::paths, Optional.of(next)).build();
     }
 
     /** Returns a copy with this compression activity. */
     public ServerLoad withCompressing(boolean next) {
-        return copy(load -> load.compressing = next);
+        return copy().with(ServerLoad::compressing, next).build();
     }
 
     /** Returns a copy with these demands on NBD clients. */
     public ServerLoad withNbd(NbdSecurity next) {
-        return copy(load -> load.nbd = Optional.of(next));
+        return copy().with(ServerLoad::nbd, Optional.of(next)).build();
     }
 
     /** Returns a copy with this status of the host keys. */
     public ServerLoad withHostKeys(HostKeyStatus next) {
-        return copy(load -> load.hostKeys = next);
+        return copy().with(ServerLoad::hostKeys, next).build();
     }
 
     /** Returns a copy that says whether NVMe hosts without a key are admitted. */
     public ServerLoad withNvmeOpen(boolean next) {
-        return copy(load -> load.nvmeOpen = next);
+        return copy().with(ServerLoad::nvmeOpen, next).build();
     }
 
     /** Returns a copy with these results of probes. */
     public ServerLoad withProbes(ProbeReport next) {
-        return copy(load -> load.probes = Optional.of(next));
+        return copy().with(ServerLoad::probes, Optional.of(next)).build();
     }
 
     /** Returns a copy with these clients. */
     public ServerLoad withClients(List<AttachedClient> next) {
-        return copy(load -> load.clients = Optional.of(next));
+        return copy().with(ServerLoad::clients, Optional.of(next)).build();
     }
 
     /** Returns a copy with these impairments. */
     public ServerLoad withImpairments(Impairments next) {
-        return copy(load -> load.impairments = next);
+        return copy().with(ServerLoad::impairments, next).build();
     }
 
     /** Returns a copy with these problems in Kubernetes. */
     public ServerLoad withKubernetes(List<Problem> next) {
-        return copy(load -> load.kubernetes = next);
+        return copy().with(ServerLoad::kubernetes, next).build();
     }
 
-    private ServerLoad copy(Consumer<Draft> change) {
-        Draft load = new Draft(this);
-        change.accept(load);
-        return new ServerLoad(
-                load.devices,
-                load.mirrors,
-                load.copying,
-                load.unreadable,
-                load.demand,
-                load.check,
-                load.stalled,
-                load.sizes,
-                load.growth,
-                load.deviceChecks,
-                load.paths,
-                load.compressing,
-                load.nbd,
-                load.hostKeys,
-                load.nvmeOpen,
-                load.probes,
-                load.clients,
-                load.impairments,
-                load.kubernetes);
-    }
-
-    /** The components that a copy can change. */
-    private static final class Draft {
-        List<DeviceLatency> devices;
-        List<MirrorSize> mirrors;
-        boolean copying;
-        List<UnreadableRange> unreadable;
-        SpaceDemand demand;
-        Optional<MirrorCheck> check;
-        List<StalledCopy> stalled;
-        Optional<KnownSizes> sizes;
-        List<DeviceGrowth> growth;
-        Optional<DeviceChecks> deviceChecks;
-        Optional<KnownPaths> paths;
-        boolean compressing;
-        Optional<NbdSecurity> nbd;
-        HostKeyStatus hostKeys;
-        boolean nvmeOpen;
-        Optional<ProbeReport> probes;
-        Optional<List<AttachedClient>> clients;
-        Impairments impairments;
-        List<Problem> kubernetes;
-
-        Draft(ServerLoad load) {
-            devices = load.devices;
-            mirrors = load.mirrors;
-            copying = load.copying;
-            unreadable = load.unreadable;
-            demand = load.demand;
-            check = load.check;
-            stalled = load.stalled;
-            sizes = load.sizes;
-            growth = load.growth;
-            deviceChecks = load.deviceChecks;
-            paths = load.paths;
-            compressing = load.compressing;
-            nbd = load.nbd;
-            hostKeys = load.hostKeys;
-            nvmeOpen = load.nvmeOpen;
-            probes = load.probes;
-            clients = load.clients;
-            impairments = load.impairments;
-            kubernetes = load.kubernetes;
-        }
+    private Copy<ServerLoad> copy() {
+        return Copy.of(ServerLoad.class, this);
     }
 }

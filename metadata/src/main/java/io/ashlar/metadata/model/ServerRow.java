@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 import java.util.Optional;
@@ -75,43 +76,25 @@ public record ServerRow(
 
     /** Returns a copy with this maintenance window. */
     public ServerRow withMaintenance(Optional<MaintenanceWindow> window) {
-        return new ServerRow(
-                id, identity, zone, peerAddress, nbdAddress, state, nonce, draining, window, nvme);
+        return copy().with(ServerRow::maintenance, window).build();
     }
 
     /** Returns a copy with this session state. */
     public ServerRow withState(ServerState next) {
-        return new ServerRow(
-                id,
-                identity,
-                zone,
-                peerAddress,
-                nbdAddress,
-                next,
-                nonce,
-                draining,
-                maintenance,
-                nvme);
+        return copy().with(ServerRow::state, next).build();
     }
 
     /** Returns a copy with this draining flag. */
     public ServerRow withDraining(boolean yes) {
-        return new ServerRow(
-                id, identity, zone, peerAddress, nbdAddress, state, nonce, yes, maintenance, nvme);
+        return copy().with(ServerRow::draining, yes).build();
     }
 
     /** Returns a copy with this NVMe port, or without one. */
     public ServerRow withNvme(Optional<NvmePort> port) {
-        return new ServerRow(
-                id,
-                identity,
-                zone,
-                peerAddress,
-                nbdAddress,
-                state,
-                nonce,
-                draining,
-                maintenance,
-                port);
+        return copy().with(ServerRow::nvme, port).build();
+    }
+
+    private Copy<ServerRow> copy() {
+        return Copy.of(ServerRow.class, this);
     }
 }

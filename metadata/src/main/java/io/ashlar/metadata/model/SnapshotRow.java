@@ -1,10 +1,10 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A row of the snapshots table.
@@ -90,90 +90,47 @@ public record SnapshotRow(
 
     /** Returns a copy with this id. */
     public SnapshotRow withId(SnapshotId other) {
-        return copy(row -> row.id = other);
+        return copy().with(SnapshotRow::id, other).build();
     }
 
     /** Returns a copy with this group and stage. */
     public SnapshotRow inGroup(SnapshotGroup of) {
-        return copy(row -> row.group = Optional.of(of));
+        return copy().with(SnapshotRow::group, Optional.of(of)).build();
     }
 
     /** Returns a copy that belongs to this schedule or job. */
     public SnapshotRow of(long maker) {
-        return copy(row -> row.schedule = maker);
+        return copy().with(SnapshotRow::schedule, maker).build();
     }
 
     /** Returns a copy with these snapshot points. */
     public SnapshotRow taken(List<ExtentCut> places) {
-        return copy(row -> row.cuts = places);
+        return copy().with(SnapshotRow::cuts, places).build();
     }
 
     /** Returns a copy with this size. */
     public SnapshotRow withSize(long bytes) {
-        return copy(row -> row.sizeBytes = bytes);
+        return copy().with(SnapshotRow::sizeBytes, bytes).build();
     }
 
     /** Returns a copy with this parent snapshot. */
     public SnapshotRow withOrigin(Optional<Origin> from) {
-        return copy(row -> row.origin = from);
+        return copy().with(SnapshotRow::origin, from).build();
     }
 
     /** Returns a copy with this reference count. */
     public SnapshotRow withHeirs(int count) {
-        return copy(row -> row.heirs = count);
+        return copy().with(SnapshotRow::heirs, count).build();
     }
 
     /** Returns a copy with these publications. */
     public SnapshotRow withPublications(Publications next) {
-        return copy(row -> row.publications = next);
+        return copy().with(SnapshotRow::publications, next).build();
     }
 
     /** Returns a copy that is marked as deleted. */
     public SnapshotRow asDeleted() {
-        return copy(row -> row.deleted = true);
-    }
-
-    private SnapshotRow copy(Consumer<Draft> change) {
-        Draft row = new Draft(this);
-        change.accept(row);
-        return new SnapshotRow(
-                row.id,
-                volume,
-                name,
-                row.sizeBytes,
-                atMillis,
-                row.cuts,
-                row.origin,
-                row.heirs,
-                row.deleted,
-                row.group,
-                row.schedule,
-                row.publications);
-    }
-
-    /** The components that a copy can change. */
-    private static final class Draft {
-        SnapshotId id;
-        long sizeBytes;
-        List<ExtentCut> cuts;
-        Optional<Origin> origin;
-        int heirs;
-        boolean deleted;
-        Optional<SnapshotGroup> group;
-        long schedule;
-        Publications publications;
-
-        Draft(SnapshotRow row) {
-            id = row.id;
-            sizeBytes = row.sizeBytes;
-            cuts = row.cuts;
-            origin = row.origin;
-            heirs = row.heirs;
-            deleted = row.deleted;
-            group = row.group;
-            schedule = row.schedule;
-            publications = row.publications;
-        }
+        return copy().with(SnapshotRow::deleted, true).build();
     }
 
     /** Whether both rows describe the same snapshot with the same snapshot points. */
@@ -184,5 +141,9 @@ public record SnapshotRow(
                         ? cuts.size() == other.cuts.size()
                                 && cuts.getFirst().equals(other.cuts.getFirst())
                         : cuts.equals(other.cuts));
+    }
+
+    private Copy<SnapshotRow> copy() {
+        return Copy.of(SnapshotRow.class, this);
     }
 }

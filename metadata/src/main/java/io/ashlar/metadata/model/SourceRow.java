@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.Optional;
@@ -89,37 +90,32 @@ public record SourceRow(
 
     /** Returns the row for a volume that has got its id. */
     public SourceRow of(VolumeId created) {
-        return new SourceRow(created, id, source, dataBytes, storedBytes, claim, progress, version);
+        return copy().with(SourceRow::volume, created).build();
     }
 
     /** Returns the row after a runner has claimed it. */
     public SourceRow claimedBy(Claim next) {
-        return new SourceRow(
-                volume,
-                id,
-                source,
-                dataBytes,
-                storedBytes,
-                Optional.of(next),
-                progress.failed(""),
-                version + 1);
+        return copy().with(SourceRow::claim, Optional.of(next))
+                .with(SourceRow::progress, progress.failed(""))
+                .with(SourceRow::version, version + 1)
+                .build();
     }
 
     /** Returns the row after a report of its runner. */
     public SourceRow with(SourceProgress next) {
-        return new SourceRow(volume, id, source, dataBytes, storedBytes, claim, next, version + 1);
+        return copy().with(SourceRow::progress, next).with(SourceRow::version, version + 1).build();
     }
 
     /** Returns the row for another way to the same content, which a runner must open again. */
     public SourceRow with(RewriteSource next) {
-        return new SourceRow(
-                volume,
-                id,
-                next,
-                dataBytes,
-                storedBytes,
-                Optional.empty(),
-                progress.failed(""),
-                version + 1);
+        return copy().with(SourceRow::source, next)
+                .with(SourceRow::claim, Optional.empty())
+                .with(SourceRow::progress, progress.failed(""))
+                .with(SourceRow::version, version + 1)
+                .build();
+    }
+
+    private Copy<SourceRow> copy() {
+        return Copy.of(SourceRow.class, this);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -85,17 +86,9 @@ public record TokenRow(
 
     /** Returns a copy that is valid for its lifetime from this time on, and that its use renews. */
     public TokenRow renewedAt(long nowMillis) {
-        return new TokenRow(
-                id,
-                name,
-                hash,
-                role,
-                prefix,
-                quota,
-                createdAtMillis,
-                nowMillis + lifetimeMillis(),
-                storage,
-                lifetimeMillis());
+        return copy().with(TokenRow::expiresAtMillis, nowMillis + lifetimeMillis())
+                .with(TokenRow::periodMillis, lifetimeMillis())
+                .build();
     }
 
     /** Whether a volume with this name is inside the token's prefix. */
@@ -110,17 +103,7 @@ public record TokenRow(
 
     /** Returns a copy with this id. */
     public TokenRow withId(long next) {
-        return new TokenRow(
-                next,
-                name,
-                hash,
-                role,
-                prefix,
-                quota,
-                createdAtMillis,
-                expiresAtMillis,
-                storage,
-                periodMillis);
+        return copy().with(TokenRow::id, next).build();
     }
 
     /** Returns the limits on what is stored. */
@@ -130,16 +113,13 @@ public record TokenRow(
 
     /** Returns a copy with these limits on what is stored. */
     public TokenRow withStorage(StorageQuota limits) {
-        return new TokenRow(
-                id,
-                name,
-                hash,
-                role,
-                prefix,
-                quota,
-                createdAtMillis,
-                expiresAtMillis,
-                Optional.of(limits).filter(_ -> !limits.equals(StorageQuota.NONE)),
-                periodMillis);
+        return copy().with(
+                        TokenRow::storage,
+                        Optional.of(limits).filter(_ -> !limits.equals(StorageQuota.NONE)))
+                .build();
+    }
+
+    private Copy<TokenRow> copy() {
+        return Copy.of(TokenRow.class, this);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.crypt.WrappedKey;
 import java.util.Optional;
 import java.util.UUID;
@@ -75,80 +76,35 @@ public record VolumePolicy(
 
     /** Returns a copy with this number of mirrors, and lower minimums if necessary. */
     public VolumePolicy withMirrors(int count) {
-        return new VolumePolicy(
-                count,
-                Math.min(count, minInSync),
-                limits,
-                key,
-                deviceClass,
-                strictZones,
-                Math.min(count, givenMinCopies),
-                minCopiesDeferred);
+        return copy().with(VolumePolicy::mirrors, count)
+                .with(VolumePolicy::minInSync, Math.min(count, minInSync))
+                .with(VolumePolicy::givenMinCopies, Math.min(count, givenMinCopies))
+                .build();
     }
 
     /** Returns a copy with these rate limits. */
     public VolumePolicy withLimits(VolumeLimits other) {
-        return new VolumePolicy(
-                mirrors,
-                minInSync,
-                other,
-                key,
-                deviceClass,
-                strictZones,
-                givenMinCopies,
-                minCopiesDeferred);
+        return copy().with(VolumePolicy::limits, other).build();
     }
 
     /** Returns a copy that requires this device class. */
     public VolumePolicy withDeviceClass(Optional<DeviceClass> other) {
-        return new VolumePolicy(
-                mirrors,
-                minInSync,
-                limits,
-                key,
-                other,
-                strictZones,
-                givenMinCopies,
-                minCopiesDeferred);
+        return copy().with(VolumePolicy::deviceClass, other).build();
     }
 
     /** Returns a copy with or without strict zones. */
     public VolumePolicy withStrictZones(boolean strict) {
-        return new VolumePolicy(
-                mirrors,
-                minInSync,
-                limits,
-                key,
-                deviceClass,
-                strict,
-                givenMinCopies,
-                minCopiesDeferred);
+        return copy().with(VolumePolicy::strictZones, strict).build();
     }
 
     /** Returns a copy with this minimum number of copies; 0 for the default. */
     public VolumePolicy withMinCopies(int count) {
-        return new VolumePolicy(
-                mirrors,
-                minInSync,
-                limits,
-                key,
-                deviceClass,
-                strictZones,
-                count,
-                minCopiesDeferred);
+        return copy().with(VolumePolicy::givenMinCopies, count).build();
     }
 
     /** Returns a copy whose default minimum of copies is deferred, or in force. */
     public VolumePolicy withMinCopiesDeferred(boolean deferred) {
-        return new VolumePolicy(
-                mirrors,
-                minInSync,
-                limits,
-                key,
-                deviceClass,
-                strictZones,
-                givenMinCopies,
-                deferred);
+        return copy().with(VolumePolicy::minCopiesDeferred, deferred).build();
     }
 
     /** Whether the default minimum of copies exceeds the one that was in force before. */
@@ -175,15 +131,7 @@ public record VolumePolicy(
 
     /** Returns a copy with this wrapped key. */
     public VolumePolicy withKey(Optional<WrappedKey> other) {
-        return new VolumePolicy(
-                mirrors,
-                minInSync,
-                limits,
-                other,
-                deviceClass,
-                strictZones,
-                givenMinCopies,
-                minCopiesDeferred);
+        return copy().with(VolumePolicy::key, other).build();
     }
 
     /** Whether both policies use the same volume key, however it is wrapped, or both use none. */
@@ -214,5 +162,9 @@ public record VolumePolicy(
         givenMinCopies = storedMinCopies(mirrors, givenMinCopies);
         minCopiesDeferred =
                 minCopiesDeferred && givenMinCopies == 0 && defaultMinCopies(mirrors) > 1;
+    }
+
+    private Copy<VolumePolicy> copy() {
+        return Copy.of(VolumePolicy.class, this);
     }
 }

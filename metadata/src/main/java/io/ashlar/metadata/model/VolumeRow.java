@@ -1,12 +1,12 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -100,7 +100,7 @@ public record VolumeRow(
 
     /** Returns a copy with this logical block size. */
     public VolumeRow withBlockBytes(int bytes) {
-        return copy(row -> row.blockBytes = bytes);
+        return copy().with(VolumeRow::blockBytes, bytes).build();
     }
 
     /**
@@ -114,28 +114,22 @@ public record VolumeRow(
 
     /** Returns a copy with these volume and extent ids. */
     public VolumeRow withIds(VolumeId other, List<ExtentId> slices) {
-        return copy(row -> {
-            row.id = other;
-            row.extents = slices;
-        });
+        return copy().with(VolumeRow::id, other).with(VolumeRow::extents, slices).build();
     }
 
     /** Returns a copy with these labels. */
     public VolumeRow withLabels(Map<String, String> next) {
-        return copy(row -> row.labels = next);
+        return copy().with(VolumeRow::labels, next).build();
     }
 
     /** Returns a copy with this name and these former names. */
     public VolumeRow withNames(String next, List<String> former) {
-        return copy(row -> {
-            row.name = next;
-            row.formerNames = former;
-        });
+        return copy().with(VolumeRow::name, next).with(VolumeRow::formerNames, former).build();
     }
 
     /** Returns a copy whose coordinator must start a new epoch. */
     public VolumeRow asOutgrown() {
-        return copy(row -> row.grownIn = lease.epoch());
+        return copy().with(VolumeRow::grownIn, lease.epoch()).build();
     }
 
     /** Whether NBD clients reach the volume under this name. */
@@ -145,7 +139,7 @@ public record VolumeRow(
 
     /** Returns a copy with this lease. */
     public VolumeRow withLease(Lease next) {
-        return copy(row -> row.lease = next);
+        return copy().with(VolumeRow::lease, next).build();
     }
 
     /** Returns the parent snapshot of a clone. An external source is none. */
@@ -160,28 +154,26 @@ public record VolumeRow(
 
     /** Returns a copy with this parent snapshot, or without one. */
     public VolumeRow withOrigin(Optional<Origin> from) {
-        return copy(row -> {
-            row.origin = from;
-            row.flattening = flattening && from.isPresent();
-        });
+        return copy().with(VolumeRow::origin, from)
+                .with(VolumeRow::flattening, flattening && from.isPresent())
+                .build();
     }
 
     /** Returns a copy that is marked as deleted, and reserves no former names. */
     public VolumeRow asDeleted() {
-        return copy(row -> {
-            row.deleted = true;
-            row.formerNames = List.of();
-        });
+        return copy().with(VolumeRow::deleted, true)
+                .with(VolumeRow::formerNames, List.of())
+                .build();
     }
 
     /** Returns a copy of a clone that is to copy its parent's data. */
     public VolumeRow asFlattening() {
-        return copy(row -> row.flattening = true);
+        return copy().with(VolumeRow::flattening, true).build();
     }
 
     /** Returns a copy of a deleted volume that has freed the blocks that no snapshot needs. */
     public VolumeRow asTrimmed() {
-        return copy(row -> row.trimmed = true);
+        return copy().with(VolumeRow::trimmed, true).build();
     }
 
     /**
@@ -207,11 +199,10 @@ public record VolumeRow(
     /** Returns a copy with this size, and with these extents appended. */
     public VolumeRow grown(long bytes, List<ExtentId> more) {
         List<ExtentId> all = Stream.concat(extents.stream(), more.stream()).toList();
-        return copy(row -> {
-            row.sizeBytes = bytes;
-            row.extents = all;
-            row.grownIn = lease.epoch();
-        });
+        return copy().with(VolumeRow::sizeBytes, bytes)
+                .with(VolumeRow::extents, all)
+                .with(VolumeRow::grownIn, lease.epoch())
+                .build();
     }
 
     /** Returns a copy with these publications. The coordinator must start a new epoch. */
@@ -225,10 +216,9 @@ public record VolumeRow(
     }
 
     private VolumeRow withPublications(Publications next, long changedIn) {
-        return copy(row -> {
-            row.grownIn = changedIn;
-            row.publications = next;
-        });
+        return copy().with(VolumeRow::grownIn, changedIn)
+                .with(VolumeRow::publications, next)
+                .build();
     }
 
     /**
@@ -237,74 +227,14 @@ public record VolumeRow(
      */
     public VolumeRow withPolicy(VolumePolicy next) {
         boolean wrapped = next.sameKey(policy) && next.withKey(policy.key()).equals(policy);
-        return copy(row -> {
-            row.policy = next;
-            row.grownIn = wrapped ? grownIn : lease.epoch();
-        });
+        return copy().with(VolumeRow::policy, next)
+                .with(VolumeRow::grownIn, wrapped ? grownIn : lease.epoch())
+                .build();
     }
 
     /** Whether the name, size, publications or policy changed during the coordinator's epoch. */
     public boolean outgrown() {
         return lease.holder().isPresent() && lease.epoch() == grownIn;
-    }
-
-    private VolumeRow copy(Consumer<Draft> change) {
-        Draft row = new Draft(this);
-        change.accept(row);
-        return new VolumeRow(
-                row.id,
-                row.name,
-                row.sizeBytes,
-                extentBytes,
-                row.extents,
-                row.policy,
-                row.lease,
-                row.grownIn,
-                row.origin,
-                row.deleted,
-                row.publications,
-                row.flattening,
-                row.trimmed,
-                row.blockBytes,
-                row.labels,
-                row.formerNames);
-    }
-
-    /** The components that a copy can change. */
-    private static final class Draft {
-        VolumeId id;
-        long sizeBytes;
-        List<ExtentId> extents;
-        VolumePolicy policy;
-        Lease lease;
-        long grownIn;
-        Optional<Origin> origin;
-        boolean deleted;
-        Publications publications;
-        boolean flattening;
-        boolean trimmed;
-        int blockBytes;
-        String name;
-        Map<String, String> labels;
-        List<String> formerNames;
-
-        Draft(VolumeRow row) {
-            id = row.id;
-            sizeBytes = row.sizeBytes;
-            extents = row.extents;
-            policy = row.policy;
-            lease = row.lease;
-            grownIn = row.grownIn;
-            origin = row.origin;
-            deleted = row.deleted;
-            publications = row.publications;
-            flattening = row.flattening;
-            trimmed = row.trimmed;
-            blockBytes = row.blockBytes;
-            name = row.name;
-            labels = row.labels;
-            formerNames = row.formerNames;
-        }
     }
 
     /**
@@ -316,5 +246,9 @@ public record VolumeRow(
                 + (publications.of(ReplicationRow.NODE).isPresent()
                         ? ReplicationRow.MIRROR_SUFFIX
                         : "");
+    }
+
+    private Copy<VolumeRow> copy() {
+        return Copy.of(VolumeRow.class, this);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model.replication;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.VolumeId;
 import java.util.List;
 import java.util.Optional;
@@ -54,50 +55,24 @@ public record ReplicationRow(
             ReplicationSettings newSettings,
             ReplicationState newState,
             ReplicationStatus newStatus) {
-        return new ReplicationRow(
-                name,
-                id,
-                remote,
-                volumes,
-                newSettings,
-                createdMillis,
-                version + 1,
-                step + (newState.equals(state) ? 0 : 1),
-                newState,
-                newStatus,
-                additions);
+        return copy().with(ReplicationRow::settings, newSettings)
+                .with(ReplicationRow::version, version + 1)
+                .with(ReplicationRow::step, step + (newState.equals(state) ? 0 : 1))
+                .with(ReplicationRow::state, newState)
+                .with(ReplicationRow::status, newStatus)
+                .build();
     }
 
     /** Returns the same version with another state. */
     public ReplicationRow with(ReplicationState other) {
-        return new ReplicationRow(
-                name,
-                id,
-                remote,
-                volumes,
-                settings,
-                createdMillis,
-                version,
-                step,
-                other,
-                status,
-                additions);
+        return copy().with(ReplicationRow::state, other).build();
     }
 
     /** Returns the same version with other volumes. */
     public ReplicationRow withVolumes(List<VolumeId> others, List<UUID> added) {
-        return new ReplicationRow(
-                name,
-                id,
-                remote,
-                others,
-                settings,
-                createdMillis,
-                version,
-                step,
-                state,
-                status,
-                added);
+        return copy().with(ReplicationRow::volumes, others)
+                .with(ReplicationRow::additions, added)
+                .build();
     }
 
     /**
@@ -136,5 +111,9 @@ public record ReplicationRow(
     /** Whether both clusters may have writes that the other lacks. */
     public boolean isSplit() {
         return state.role().offers() && status.peerRole().filter(GroupRole::offers).isPresent();
+    }
+
+    private Copy<ReplicationRow> copy() {
+        return Copy.of(ReplicationRow.class, this);
     }
 }

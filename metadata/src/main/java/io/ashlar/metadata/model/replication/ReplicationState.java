@@ -1,10 +1,10 @@
 package io.ashlar.metadata.model.replication;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.ExtentId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -100,35 +100,35 @@ public record ReplicationState(
 
     /** Requests snapshots, in place of the pending ones. */
     public ReplicationState taking(ReplicationPoint.Kind kind, long atMillis) {
-        return change(next -> {
-            next.pending = Optional.of(new ReplicationPoint(0, kind, atMillis));
-            next.count += role.offers() ? 1 : 0;
-        });
+        return copy().with(
+                        ReplicationState::pending,
+                        Optional.of(new ReplicationPoint(0, kind, atMillis)))
+                .with(ReplicationState::count, count + (role.offers() ? 1 : 0))
+                .build();
     }
 
     public ReplicationState withPending(Optional<ReplicationPoint> point) {
-        return change(next -> next.pending = point);
+        return copy().with(ReplicationState::pending, point).build();
     }
 
     public ReplicationState withPoints(List<ReplicationPoint> kept) {
-        return change(next -> next.points = kept);
+        return copy().with(ReplicationState::points, kept).build();
     }
 
     public ReplicationState withBase(Optional<CommonPoint> common) {
-        return change(next -> next.base = common);
+        return copy().with(ReplicationState::base, common).build();
     }
 
     /** Takes the other cluster's generation, if that is higher. */
     public ReplicationState notBefore(long other) {
-        return change(next -> next.generation = Math.max(generation, other));
+        return copy().with(ReplicationState::generation, Math.max(generation, other)).build();
     }
 
     /** Another runner continues. Its predecessor can no longer write. */
     public ReplicationState claimedBy(long successor) {
-        return change(next -> {
-            next.runner = successor;
-            next.fence++;
-        });
+        return copy().with(ReplicationState::runner, successor)
+                .with(ReplicationState::fence, fence + 1)
+                .build();
     }
 
     /**
@@ -137,27 +137,22 @@ public record ReplicationState(
      */
     public ReplicationState opened(
             PointMarks source, long sourceGeneration, long atMillis, long nowMillis) {
-        return change(next -> {
-            next.transfer =
-                    Optional.of(
-                            new PointTransfer(
-                                    source,
-                                    atMillis,
-                                    nowMillis,
-                                    content == Content.MIXED,
-                                    Optional.empty()));
-            next.generation = Math.max(generation, sourceGeneration);
-            next.fence++;
-        });
+        PointTransfer begun =
+                new PointTransfer(
+                        source, atMillis, nowMillis, content == Content.MIXED, Optional.empty());
+        return copy().with(ReplicationState::transfer, Optional.of(begun))
+                .with(ReplicationState::generation, Math.max(generation, sourceGeneration))
+                .with(ReplicationState::fence, fence + 1)
+                .build();
     }
 
     /** Records progress. It must be stored once before the first write. */
     public ReplicationState writing(PointTransfer.Cursor cursor, List<ExtentReservation> space) {
-        return change(next -> {
-            next.transfer = Optional.of(transfer.orElseThrow().at(cursor));
-            next.content = Content.MIXED;
-            next.reserved = space;
-        });
+        return copy().with(
+                        ReplicationState::transfer, Optional.of(transfer.orElseThrow().at(cursor)))
+                .with(ReplicationState::content, Content.MIXED)
+                .with(ReplicationState::reserved, space)
+                .build();
     }
 
     /**
@@ -166,31 +161,20 @@ public record ReplicationState(
      * @param local the marks of the pending point, or of the newest one if nothing had changed
      */
     public ReplicationState committed(PointMarks local) {
-        return change(next -> {
-            pending.ifPresent(next::addPoint);
-            next.count++;
-            next.base =
-                    Optional.of(
-                            new CommonPoint(
-                                    generation,
-                                    new PointMarks(
-                                            local.point(),
-                                            next.count,
-                                            local.marks(),
-                                            local.sizes()),
-                                    transfer.orElseThrow().source()));
-            next.transfer = Optional.empty();
-            next.reserved = List.of();
-        });
+        PointMarks counted = new PointMarks(local.point(), count + 1, local.marks(), local.sizes());
+        CommonPoint common = new CommonPoint(generation, counted, transfer.orElseThrow().source());
+        return pending.map(this::addingPoint)
+                .orElseGet(this::copy)
+                .with(ReplicationState::count, count + 1)
+                .with(ReplicationState::base, Optional.of(common))
+                .with(ReplicationState::transfer, Optional.empty())
+                .with(ReplicationState::reserved, List.of())
+                .build();
     }
 
     /** Gives the transfer up. The space for undoing it stays reserved. */
     public ReplicationState abandoned() {
-        return change(next -> {
-            next.transfer = Optional.empty();
-            next.pending = Optional.empty();
-            next.fence++;
-        });
+        return abandoning().build();
     }
 
     /**
@@ -199,45 +183,43 @@ public record ReplicationState(
     public ReplicationState afterLosses(long sum) {
         return sum == losses
                 ? this
-                : abandoned()
-                        .change(next -> {
-                            next.losses = sum;
-                            next.content = content == Content.POINT ? Content.MIXED : content;
-                        });
+                : abandoning()
+                        .with(ReplicationState::losses, sum)
+                        .with(
+                                ReplicationState::content,
+                                content == Content.POINT ? Content.MIXED : content)
+                        .build();
     }
 
     /**
      * The group has other volumes, whose extents have {@code moreLosses} more lossy activations.
      */
     public ReplicationState withExtents(Set<ExtentId> extents, long moreLosses) {
-        return abandoned()
-                .change(next -> {
-                    next.losses += moreLosses;
-                    next.reserved =
-                            reserved.stream()
-                                    .filter(space -> extents.contains(space.extent()))
-                                    .toList();
-                });
+        return abandoning()
+                .with(ReplicationState::losses, losses + moreLosses)
+                .with(
+                        ReplicationState::reserved,
+                        reserved.stream()
+                                .filter(space -> extents.contains(space.extent()))
+                                .toList())
+                .build();
     }
 
     /** The pending snapshots keep the volumes' content, which may now be overwritten. */
     public ReplicationState preserved() {
-        return change(next -> {
-            if (content == Content.OWN) {
-                next.addPoint(pending.orElseThrow());
-            } else {
-                next.pending = Optional.empty();
-                next.content = Content.MIXED;
-            }
-        });
+        return content == Content.OWN
+                ? addingPoint(pending.orElseThrow()).build()
+                : copy().with(ReplicationState::pending, Optional.empty())
+                        .with(ReplicationState::content, Content.MIXED)
+                        .build();
     }
 
     /** Changes only the role: to demote, or to begin or cancel a planned promotion. */
     public ReplicationState as(GroupRole other) {
-        return change(next -> {
-            next.role = other;
-            next.forced = false;
-        });
+        return copy().with(ReplicationState::role, other)
+                .with(ReplicationState::forced, false)
+                .with(ReplicationState::reverts, reverts && other == GroupRole.PROMOTING)
+                .build();
     }
 
     /** A demoted primary consents to the promotion of its replica, which has the final point. */
@@ -253,24 +235,23 @@ public record ReplicationState(
     /** Begins a promotion to the newest point, and ends it too if the volumes are consistent. */
     public ReplicationState promoting(boolean byForce) {
         ReplicationState begun =
-                abandoned()
-                        .change(next -> {
-                            next.role = GroupRole.PROMOTING;
-                            next.forced = byForce;
-                            next.reverts = true;
-                        });
+                abandoning()
+                        .with(ReplicationState::role, GroupRole.PROMOTING)
+                        .with(ReplicationState::forced, byForce)
+                        .with(ReplicationState::reverts, true)
+                        .build();
         return content == Content.OWN || content == Content.POINT ? begun.promoted() : begun;
     }
 
     public ReplicationState promoted() {
-        return abandoned()
-                .change(next -> {
-                    next.role = GroupRole.PRIMARY;
-                    next.generation++;
-                    next.content = Content.OWN;
-                    next.points = List.of();
-                    next.reserved = List.of();
-                });
+        return abandoning()
+                .with(ReplicationState::role, GroupRole.PRIMARY)
+                .with(ReplicationState::generation, generation + 1)
+                .with(ReplicationState::content, Content.OWN)
+                .with(ReplicationState::points, List.of())
+                .with(ReplicationState::reserved, List.of())
+                .with(ReplicationState::reverts, false)
+                .build();
     }
 
     /**
@@ -278,79 +259,31 @@ public record ReplicationState(
      * export.
      */
     public ReplicationState imported() {
-        return abandoned()
-                .change(next -> {
-                    next.base = Optional.empty();
-                    next.reserved = List.of();
-                    next.content = role.offers() ? content : Content.UNKNOWN;
-                    next.role = role.offers() ? role : GroupRole.REPLICA;
-                });
+        return abandoning()
+                .with(ReplicationState::base, Optional.empty())
+                .with(ReplicationState::reserved, List.of())
+                .with(ReplicationState::content, role.offers() ? content : Content.UNKNOWN)
+                .with(ReplicationState::role, role.offers() ? role : GroupRole.REPLICA)
+                .with(ReplicationState::reverts, false)
+                .build();
     }
 
-    private ReplicationState change(Consumer<Draft> change) {
-        Draft next = new Draft(this);
-        change.accept(next);
-        return new ReplicationState(
-                next.role,
-                next.forced,
-                next.generation,
-                next.runner,
-                next.fence,
-                next.content,
-                next.losses,
-                next.count,
-                next.pending,
-                next.points,
-                next.base,
-                next.transfer,
-                next.reserved,
-                next.reverts && next.role == GroupRole.PROMOTING);
+    private Copy<ReplicationState> abandoning() {
+        return copy().with(ReplicationState::transfer, Optional.empty())
+                .with(ReplicationState::pending, Optional.empty())
+                .with(ReplicationState::fence, fence + 1);
     }
 
-    private static final class Draft {
-        GroupRole role;
-        boolean forced;
-        long generation;
-        long runner;
-        long fence;
-        Content content;
-        long losses;
-        long count;
-        Optional<ReplicationPoint> pending;
-        List<ReplicationPoint> points;
-        Optional<CommonPoint> base;
-        Optional<PointTransfer> transfer;
-        List<ExtentReservation> reserved;
-        boolean reverts;
+    /** Diverged snapshots become the user's as soon as a newer point exists. */
+    private Copy<ReplicationState> addingPoint(ReplicationPoint point) {
+        Stream<ReplicationPoint> kept =
+                points.stream().filter(older -> older.kind() != ReplicationPoint.Kind.DIVERGED);
+        return copy().with(ReplicationState::points, Stream.concat(kept, Stream.of(point)).toList())
+                .with(ReplicationState::pending, Optional.empty())
+                .with(ReplicationState::content, Content.POINT);
+    }
 
-        Draft(ReplicationState state) {
-            role = state.role;
-            forced = state.forced;
-            generation = state.generation;
-            runner = state.runner;
-            fence = state.fence;
-            content = state.content;
-            losses = state.losses;
-            count = state.count;
-            pending = state.pending;
-            points = state.points;
-            base = state.base;
-            transfer = state.transfer;
-            reserved = state.reserved;
-            reverts = state.reverts;
-        }
-
-        /** Diverged snapshots become the user's as soon as a newer point exists. */
-        void addPoint(ReplicationPoint point) {
-            points =
-                    Stream.concat(
-                                    points.stream()
-                                            .filter(older ->
-                                                    older.kind() != ReplicationPoint.Kind.DIVERGED),
-                                    Stream.of(point))
-                            .toList();
-            pending = Optional.empty();
-            content = Content.POINT;
-        }
+    private Copy<ReplicationState> copy() {
+        return Copy.of(ReplicationState.class, this);
     }
 }
