@@ -329,7 +329,7 @@ final class DirectoryStore implements ObjectStore {
                     break;
                 }
             }
-            return names;
+            return List.copyOf(names);
         } catch (NoSuchFileException | NotDirectoryException e) {
             requireRoot();
             return List.of();

@@ -47,7 +47,7 @@ final class DebianPackage {
         try (var files = Files.newDirectoryStream(directory, name + "_*.deb")) {
             List<Path> found = new ArrayList<>();
             files.forEach(file -> found.add(file.toAbsolutePath()));
-            return found;
+            return List.copyOf(found);
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException e) {

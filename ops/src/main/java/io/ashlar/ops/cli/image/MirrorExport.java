@@ -209,7 +209,7 @@ public final class MirrorExport {
                 }
                 first = end;
             }
-            return ranges;
+            return List.copyOf(ranges);
         }
 
         /** Whether the mirror was created, but neither began a resync nor was ever in sync. */
