@@ -26,7 +26,7 @@ public record MisplacedLease(
         return cluster.servers().stream()
                         .anyMatch(row -> row.id().equals(target) && row.inService())
                 && Impairments.problemOf(target, cluster.problems()).isEmpty()
-                && report.abilities() >= ServerReport.ABILITIES
+                && cluster.reports().containsKey(target)
                 && volume.policy().key().map(report::opens).orElse(true)
                 && report.unreached().stream()
                         .noneMatch(other -> mirrorServers.contains(other.server()));

@@ -81,11 +81,10 @@ final class MisplacedLeaseTest {
     }
 
     @Test
-    void needsACurrentServerInService() {
+    void needsAServerInService() {
         assertTrue(canMove(ROW, ABLE));
         assertFalse(canMove(ROW.withDraining(true), ABLE));
         assertFalse(canMove(ROW.withState(ServerState.EXPIRED), ABLE));
-        assertFalse(canMove(ROW, ABLE.withAbilities(ServerReport.ENCRYPTION)));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -12,7 +13,6 @@ import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.periodic.Balancer;
 import io.ashlar.metadata.catalog.rules.Availability;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MirrorMove;
@@ -111,7 +111,9 @@ final class Balancing {
                 .forEach(world.metadata()::own);
         moves.removeIf(move -> hasEnded(move, reports));
         if (!over) {
-            Observed observed = new Observed(reports, Set.of(), Map.of("leader", Event.LEVEL));
+            Observed observed =
+                    new Observed(
+                            reports, Set.of(), Map.of("leader", ClusterVersion.LATEST.level()));
             GroupState group =
                     new GroupState(List.of("leader"), "leader", 0, MetadataGroup.SESSION, observed);
             balancer.due(tables(), group, now * SPEED_UP)

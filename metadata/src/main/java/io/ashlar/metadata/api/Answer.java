@@ -218,15 +218,6 @@ public sealed interface Answer {
             List<Problem> problems)
             implements Answer {
 
-        /** Returns the sorted names of the servers that report a lower feature level. */
-        public List<String> below(int abilities) {
-            return reports.entrySet().stream()
-                    .filter(report -> report.getValue().abilities() < abilities)
-                    .map(report -> report.getKey().name())
-                    .sorted()
-                    .toList();
-        }
-
         /** Copies the map. */
         public Servers {
             reports = Map.copyOf(reports);

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AttachedClient;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.NvmeConnection;
@@ -401,22 +401,19 @@ public sealed interface Query {
      */
     record ListHolds(Optional<VolumeId> volume) implements Query {}
 
-    /**
-     * Asks for the leader's feature level. The answer is {@link Answer.Abilities}. The first
-     * release rejects the query with {@code WRONG_VERSION}.
-     */
+    /** Asks for the level of the leader's release. The answer is {@link Answer.Abilities}. */
     record ShowFeatureLevel() implements Query {}
 
     /**
      * Asks for the health of at most {@link VolumePages#PAGE} volumes. The answer is {@link
      * Answer.Conditions}.
      *
-     * @param level the metadata feature level of the caller's version
+     * @param level the {@linkplain ClusterVersion#level level} of the caller's release
      */
     record ShowConditions(List<VolumeId> volumes, int level) implements Query {
         /** Asks for all kinds of faults that this version has. */
         public ShowConditions(List<VolumeId> volumes) {
-            this(volumes, Feature.latestPeerLevel());
+            this(volumes, ClusterVersion.LATEST.level());
         }
 
         /** Copies the list. */

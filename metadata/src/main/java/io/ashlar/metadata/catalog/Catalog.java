@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -118,7 +119,7 @@ public final class Catalog implements MetadataClient {
                 new Observed(
                                 reports,
                                 Reachability.cutOff(tables, reports),
-                                Map.of(PEER, Event.LEVEL),
+                                Map.of(PEER, ClusterVersion.LATEST.level()),
                                 Map.of(),
                                 nowMillis)
                         .withImpairments(reachability.impairments(tables)));

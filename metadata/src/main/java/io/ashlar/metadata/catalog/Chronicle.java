@@ -30,7 +30,6 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.NewsKind;
@@ -78,8 +77,8 @@ public final class Chronicle {
 
     /** Applies the events of one log entry in order, each as if it had its own entry. */
     public static List<Outcome> apply(Tables tables, List<Stamped> entry) {
-        if (entry.size() > 1 && tables.tally().level() < Feature.BATCHES.peerLevel()) {
-            tables.putTally(tables.tally().withLevel(Feature.BATCHES.peerLevel()));
+        if (entry.size() > 1 && tables.tally().level() < Stamped.BATCHED) {
+            tables.putTally(tables.tally().withLevel(Stamped.BATCHED));
         }
         List<Outcome> outcomes = new ArrayList<>();
         for (Stamped stamped : entry) {

@@ -41,11 +41,6 @@ public record GroupState(
         this(peers, leader, appliedIndex, sessionTerm, Observed.NOTHING);
     }
 
-    /** Whether all metadata peers have reported support for this feature level. */
-    public boolean knows(int level) {
-        return view().allPeersSupport(level);
-    }
-
     /**
      * Returns a copy that includes the space that volume creations in flight will take on each
      * device.

@@ -9,7 +9,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
@@ -70,7 +69,8 @@ final class MoveWatch {
         DeviceRow target = Views.device(tables, move.to());
         ServerReport report = reports.getOrDefault(target.server(), ServerReport.NONE);
         VolumePolicy policy = tables.volumes().require(row.volume()).policy();
-        return hasStalled(row.volume(), move.to(), report, now)
+        return (reports.containsKey(target.server())
+                        && hasStalled(row.volume(), move.to(), report, now))
                 || target.draining()
                 || target.state() == DeviceState.FAILED
                 || !Eligibility.matchesClass(policy, target)
@@ -82,9 +82,6 @@ final class MoveWatch {
     }
 
     private boolean hasStalled(VolumeId volume, MirrorId mirror, ServerReport report, long now) {
-        if (!Feature.BALANCING.supportedBy(report)) {
-            return false; // a server of an earlier release reports no sizes
-        }
         seen.add(mirror);
         long bytes =
                 report.load().mirrors().stream()

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -52,7 +53,6 @@ import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.DeviceRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
@@ -136,7 +136,7 @@ public final class Reader {
             case Query.ListRewrites q -> RewriteRule.answer(tables, q, group.clockMillis());
             case Query.ListHolds q ->
                     new Answer.Holds(HoldRule.at(tables, group.clockMillis()).list(q.volume()));
-            case Query.ShowFeatureLevel() -> new Answer.Abilities(Feature.latestPeerLevel());
+            case Query.ShowFeatureLevel() -> new Answer.Abilities(ClusterVersion.LATEST.level());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ListSelectors q -> SelectorLists.answer(tables, q);
             case Query.ListScheduleProblems q -> ScheduleProblems.answer(tables, group.view(), q);

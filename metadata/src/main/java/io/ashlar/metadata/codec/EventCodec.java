@@ -1,5 +1,6 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -7,7 +8,6 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.Counters;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Rows;
@@ -50,7 +50,7 @@ public final class EventCodec {
         if (stamped.renumbered()) {
             event = Events.Event.newBuilder().setRenumbered(event).build();
         }
-        if (stamped.level() >= Feature.SINGLE_COPY.peerLevel()) {
+        if (stamped.level() >= ClusterVersion.V0_4_0.level()) {
             event = Events.Event.newBuilder().setLevel17(event).build();
         }
         return event.toBuilder().setAtMillis(stamped.atMillis()).build();

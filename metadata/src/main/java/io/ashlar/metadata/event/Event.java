@@ -26,7 +26,6 @@ import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostKeyRow;
@@ -39,7 +38,6 @@ import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.MirrorMove;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.OverrideRecord;
@@ -47,15 +45,12 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.ReceiverRow;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
-import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.SettingsRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -63,7 +58,6 @@ import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.metadata.model.StoredOperation;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeVersion;
@@ -88,32 +82,10 @@ import java.util.UUID;
 public sealed interface Event {
 
     /**
-     * The highest feature level that this version can apply, for events and for {@link Stamped}.
-     */
-    int LEVEL = 17;
-
-    // The following constants are released. New code uses Feature.
-
-    /** The feature level that introduced NVMe ports, publications to NVMe hosts and block sizes. */
-    int NVME_LEVEL = 8;
-
-    /** The feature level that introduced API tokens, renaming and labels. */
-    int API_LEVEL = 8;
-
-    /** The feature level that introduced rewrites and holds. */
-    int REWRITE_LEVEL = 9;
-
-    /** The feature level that introduced NVMe subsystems with a publication's number. */
-    int NUMBERED_SUBSYSTEMS_LEVEL = 9;
-
-    /**
-     * Returns the feature level that introduced this kind of event. A metadata peer halts on an
-     * event above its own level, so the leader writes such an event only after all peers have
-     * reported that they support it. A kind of event needs no level of its own if it can only occur
-     * after an event that already requires that level.
+     * Returns the level that a metadata peer needs to apply this event; see {@link EventLevels}.
      */
     default int level() {
-        return Feature.ORIGINAL.peerLevel();
+        return EventLevels.of(this);
     }
 
     /**
@@ -156,12 +128,7 @@ public sealed interface Event {
      * slot gets the next free one when the event is applied. Precondition: this is the server's
      * registered process, and a slot is free if it needs one.
      */
-    record NvmeAdvertised(Holder process, Optional<HostPort> address) implements Event {
-        @Override
-        public int level() {
-            return Feature.NVME.peerLevel();
-        }
-    }
+    record NvmeAdvertised(Holder process, Optional<HostPort> address) implements Event {}
 
     /** A device failed, or is online again. Precondition: it belongs to that server. */
     record DeviceReported(ServerId server, DeviceId device, DeviceState state) implements Event {}
@@ -204,28 +171,6 @@ public sealed interface Event {
             extents = List.copyOf(extents);
             locations = List.copyOf(locations);
         }
-
-        @Override
-        public int level() {
-            if (volume.policy().allowsSingleCopy()) {
-                return Feature.SINGLE_COPY.peerLevel();
-            }
-            if (volume.blockBytes() != VolumeRow.DEFAULT_BLOCK_BYTES) {
-                return Feature.BLOCK_SIZES.peerLevel();
-            }
-            if (!volume.labels().isEmpty()) {
-                return Feature.LABELS.peerLevel();
-            }
-            if (volume.policy().hasMirrorRules()) {
-                return Feature.MIRROR_RULES.peerLevel();
-            }
-            if (volume.policy().key().isPresent()) {
-                return Feature.ENCRYPTION.peerLevel();
-            }
-            return volume.policy().limits().equals(VolumeLimits.NONE)
-                    ? Event.super.level()
-                    : Feature.INITIAL_LIMITS.peerLevel();
-        }
     }
 
     /**
@@ -262,21 +207,7 @@ public sealed interface Event {
      *
      * @param next the new list; its change count must be one more than that of the stored list
      */
-    record VolumePublished(VolumeId volume, Publications next) implements Event {
-
-        @Override
-        public int level() {
-            if (RequiredAuthentication.isRecordedIn(next)) {
-                return Feature.REQUIRED_AUTHENTICATION.peerLevel();
-            }
-            if (next.rows().stream().anyMatch(NumberedSubsystems::isNumbered)) {
-                return Feature.NUMBERED_SUBSYSTEMS.peerLevel();
-            }
-            return next.hosts().isEmpty()
-                    ? Feature.PUBLICATIONS.peerLevel()
-                    : Feature.NVME.peerLevel();
-        }
-    }
+    record VolumePublished(VolumeId volume, Publications next) implements Event {}
 
     /**
      * The list of NVMe hosts that may read a snapshot changed. Precondition: the snapshot is not
@@ -285,15 +216,7 @@ public sealed interface Event {
      * @param next the new list; its change count must be one more than that of the stored list
      */
     record SnapshotPublished(VolumeId volume, SnapshotId snapshot, Publications next)
-            implements Event {
-
-        @Override
-        public int level() {
-            return RequiredAuthentication.isRecordedIn(next)
-                    ? Feature.REQUIRED_AUTHENTICATION.peerLevel()
-                    : Feature.NVME.peerLevel();
-        }
-    }
+            implements Event {}
 
     /**
      * A volume's policy changed. Its coordinator must start a new epoch, unless the only change is
@@ -302,21 +225,7 @@ public sealed interface Event {
      * @param expected the policy that the volume must currently have
      */
     record VolumeConfigured(VolumeId volume, VolumePolicy expected, VolumePolicy next)
-            implements Event {
-
-        @Override
-        public int level() {
-            if (next.minCopiesDeferred()) {
-                return Feature.DEFERRED_MIN_COPIES.peerLevel();
-            }
-            if (next.allowsSingleCopy()) {
-                return Feature.SINGLE_COPY.peerLevel();
-            }
-            return next.hasMirrorRules()
-                    ? Feature.MIRROR_RULES.peerLevel()
-                    : Feature.POLICY_CHANGES.peerLevel();
-        }
-    }
+            implements Event {}
 
     /**
      * A volume was deleted.
@@ -331,13 +240,7 @@ public sealed interface Event {
      */
     record VolumeDeleted(
             VolumeId volume, Lease expected, boolean snapshots, boolean keepSnapshots, String name)
-            implements Event {
-
-        @Override
-        public int level() {
-            return keepSnapshots ? Feature.RETAINED_SNAPSHOTS.peerLevel() : Event.super.level();
-        }
-    }
+            implements Event {}
 
     /**
      * Snapshots of one or more volumes were planned.
@@ -358,11 +261,6 @@ public sealed interface Event {
         public SnapshotsPlanned {
             snapshots = List.copyOf(snapshots);
         }
-
-        @Override
-        public int level() {
-            return Feature.SNAPSHOTS.peerLevel();
-        }
     }
 
     /**
@@ -382,11 +280,6 @@ public sealed interface Event {
         /** Copies the list. */
         public SnapshotTaken {
             cuts = List.copyOf(cuts);
-        }
-
-        @Override
-        public int level() {
-            return sizeBytes == 0 ? Event.super.level() : Feature.GROWN_SNAPSHOTS.peerLevel();
         }
     }
 
@@ -421,11 +314,6 @@ public sealed interface Event {
         @Override
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
-        }
-
-        @Override
-        public int level() {
-            return Feature.SNAPSHOTS.peerLevel();
         }
     }
 
@@ -479,11 +367,6 @@ public sealed interface Event {
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
         }
-
-        @Override
-        public int level() {
-            return Feature.BACKUP_SCHEDULES.peerLevel();
-        }
     }
 
     /** A job was removed, with its snapshots. Precondition: it exists. */
@@ -536,23 +419,10 @@ public sealed interface Event {
      * @param job the id of the job that made the backup; 0 for a manual backup. The job must be
      *     running in {@code epoch}, and its temporary snapshot of the volume is deleted
      */
-    record BackupRecorded(BackupRow backup, long job, long epoch) implements Event {
-        @Override
-        public int level() {
-            return (backup.otherStores().isEmpty()
-                            ? Feature.BACKUP_SCHEDULES
-                            : Feature.BACKUPS_BY_STORE)
-                    .peerLevel();
-        }
-    }
+    record BackupRecorded(BackupRow backup, long job, long epoch) implements Event {}
 
     /** A runner's session began. Precondition: it had none. */
-    record RunnerRegistered(long runner, String name) implements Event {
-        @Override
-        public int level() {
-            return Feature.BACKUP_SCHEDULES.peerLevel();
-        }
-    }
+    record RunnerRegistered(long runner, String name) implements Event {}
 
     /**
      * A backup runner's session ended. Precondition: the runner had a session.
@@ -570,13 +440,7 @@ public sealed interface Event {
     record OriginLeft(VolumeId volume, long epoch) implements Event {}
 
     /** A user asked a clone to copy its parent's data. Precondition: it has a parent. */
-    record FlattenRequested(VolumeId volume) implements Event {
-
-        @Override
-        public int level() {
-            return Feature.FLATTENING.peerLevel();
-        }
-    }
+    record FlattenRequested(VolumeId volume) implements Event {}
 
     /**
      * A deleted volume has freed the blocks that no snapshot needs. Precondition: it is deleted.
@@ -585,11 +449,6 @@ public sealed interface Event {
 
         /** The feature level of this event. */
         public static final int LEVEL = 7;
-
-        @Override
-        public int level() {
-            return Feature.FLATTENING.peerLevel();
-        }
     }
 
     /**
@@ -613,16 +472,6 @@ public sealed interface Event {
         public MembersChanged {
             changes = List.copyOf(changes);
         }
-
-        @Override
-        public int level() {
-            return changes.stream()
-                            .anyMatch(change ->
-                                    change instanceof MemberEvent.LossTold told
-                                            && told.publication() != 0)
-                    ? Feature.LOSSES_BY_PUBLICATION.peerLevel()
-                    : Event.super.level();
-        }
     }
 
     /**
@@ -644,11 +493,6 @@ public sealed interface Event {
         public IdleExtentsRecorded {
             extents = List.copyOf(extents);
         }
-
-        @Override
-        public int level() {
-            return Feature.IDLE_EXTENTS.peerLevel();
-        }
     }
 
     /**
@@ -661,11 +505,6 @@ public sealed interface Event {
         /** Copies the list. */
         public MirrorsRolledBack {
             mirrors = List.copyOf(mirrors);
-        }
-
-        @Override
-        public int level() {
-            return Feature.ROLLBACK_DETECTION.peerLevel();
         }
     }
 
@@ -742,36 +581,16 @@ public sealed interface Event {
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
         }
-
-        @Override
-        public int level() {
-            return Feature.BALANCING.peerLevel();
-        }
     }
 
     /** A device started or stopped draining. Precondition: it exists. */
-    record DeviceDraining(DeviceId device, boolean draining) implements Event {
-        @Override
-        public int level() {
-            return Feature.BALANCING.peerLevel();
-        }
-    }
+    record DeviceDraining(DeviceId device, boolean draining) implements Event {}
 
     /** An operator enabled or disabled the balancer. */
-    record BalancerSwitched(boolean enabled) implements Event {
-        @Override
-        public int level() {
-            return Feature.BALANCING.peerLevel();
-        }
-    }
+    record BalancerSwitched(boolean enabled) implements Event {}
 
     /** A device became slow or recovered. Precondition: it exists, and its flag differs. */
-    record DeviceSlowChanged(DeviceId device, boolean slow, String evidence) implements Event {
-        @Override
-        public int level() {
-            return Feature.BALANCING.peerLevel();
-        }
-    }
+    record DeviceSlowChanged(DeviceId device, boolean slow, String evidence) implements Event {}
 
     /** A server started or stopped draining. Precondition: it is registered. */
     record ServerDraining(ServerId server, boolean draining) implements Event {}
@@ -793,46 +612,24 @@ public sealed interface Event {
         public MaintenanceChanged {
             others = List.copyOf(others);
         }
-
-        @Override
-        public int level() {
-            return Feature.MAINTENANCE.peerLevel();
-        }
     }
 
     /**
      * A server was removed, which frees its leases and its name. Precondition: the server's row has
      * this nonce, its session has expired, and its devices have no mirrors.
      */
-    record ServerRemoved(ServerId server, long nonce) implements Event {
-
-        @Override
-        public int level() {
-            return Feature.REMOVAL.peerLevel();
-        }
-    }
+    record ServerRemoved(ServerId server, long nonce) implements Event {}
 
     /**
      * A device was removed. Precondition: it has failed, belongs to that server, and has no
      * mirrors.
      */
-    record DeviceRemoved(ServerId server, DeviceId device) implements Event {
-
-        @Override
-        public int level() {
-            return Feature.REMOVAL.peerLevel();
-        }
-    }
+    record DeviceRemoved(ServerId server, DeviceId device) implements Event {}
 
     /** A class was assigned to a device. Precondition: the device belongs to that server. */
     record DeviceClassSet(
             ServerId server, DeviceId device, DeviceClass deviceClass, DeviceClass.Source source)
-            implements Event {
-        @Override
-        public int level() {
-            return Feature.MIRROR_RULES.peerLevel();
-        }
-    }
+            implements Event {}
 
     /** An operator changed the settings. */
     record SettingsChanged(ClusterSettings settings) implements Event {}
@@ -845,13 +642,7 @@ public sealed interface Event {
      *     then be using it
      */
     record VolumeRenamed(VolumeId volume, String from, String to, boolean release)
-            implements Event {
-
-        @Override
-        public int level() {
-            return Feature.RENAMING.peerLevel();
-        }
-    }
+            implements Event {}
 
     /** A volume's labels changed. Precondition: it has the expected ones. */
     record VolumeLabelled(VolumeId volume, Map<String, String> expected, Map<String, String> next)
@@ -862,37 +653,16 @@ public sealed interface Event {
             expected = Labels.sorted(expected);
             next = Labels.sorted(next);
         }
-
-        @Override
-        public int level() {
-            return Feature.LABELS.peerLevel();
-        }
     }
 
     /**
      * An API token was created. It gets the next free id when the event is applied. Precondition:
      * its name and hash are unused, and the table is not full.
      */
-    record TokenCreated(TokenRow token) implements Event {
-
-        @Override
-        public int level() {
-            if (token.role() == Role.REPLICATION) {
-                return Feature.REPLICATION.peerLevel();
-            }
-            return (token.storage().isPresent() ? Feature.STORAGE_QUOTAS : Feature.TOKENS)
-                    .peerLevel();
-        }
-    }
+    record TokenCreated(TokenRow token) implements Event {}
 
     /** An API token was renewed at this time, in ms since 1970. Precondition: it exists. */
-    record TokenRenewed(long token, long atMillis) implements Event {
-
-        @Override
-        public int level() {
-            return Feature.TOKEN_RENEWAL.peerLevel();
-        }
-    }
+    record TokenRenewed(long token, long atMillis) implements Event {}
 
     /** An API token was revoked. Precondition: it exists. */
     record TokenRevoked(long token) implements Event {}
@@ -937,11 +707,6 @@ public sealed interface Event {
         public Event unwrapped() {
             return change.unwrapped();
         }
-
-        @Override
-        public int level() {
-            return Math.max(Feature.TOKENS.peerLevel(), change.level());
-        }
     }
 
     /**
@@ -972,26 +737,14 @@ public sealed interface Event {
      *
      * @param publicationChanges the change counter that the volume's publications must have
      */
-    record RewriteStarted(RewriteRow row, long publicationChanges) implements Event {
-        @Override
-        public int level() {
-            return Feature.REWRITES.peerLevel();
-        }
-    }
+    record RewriteStarted(RewriteRow row, long publicationChanges) implements Event {}
 
     /**
      * A rewrite reported its state. Precondition: this is its current attempt, and its newest
      * report.
      */
     record RewriteUpdated(VolumeId volume, UUID attempt, RewriteProgress progress, long atMillis)
-            implements Event {
-        @Override
-        public int level() {
-            return progress.checkpoint().isPresent()
-                    ? Feature.REWRITE_CHECKPOINTS.peerLevel()
-                    : Event.super.level();
-        }
-    }
+            implements Event {}
 
     /** A rewrite ended. Precondition: this is its current attempt. */
     record RewriteEnded(VolumeId volume, UUID attempt, RewriteRow.End end) implements Event {}
@@ -1000,12 +753,7 @@ public sealed interface Event {
      * A hold was placed or renewed. Precondition: the snapshot is not deleted, and a hold to renew
      * exists.
      */
-    record SnapshotHeld(HoldRow row, boolean renewal) implements Event {
-        @Override
-        public int level() {
-            return Feature.REWRITES.peerLevel();
-        }
-    }
+    record SnapshotHeld(HoldRow row, boolean renewal) implements Event {}
 
     /** A hold was released. */
     record HoldReleased(UUID id) implements Event {}
@@ -1020,11 +768,6 @@ public sealed interface Event {
         public CertificatesReported {
             obsolete = List.copyOf(obsolete);
         }
-
-        @Override
-        public int level() {
-            return Feature.CERTIFICATES.peerLevel();
-        }
     }
 
     /** Like {@link JobSet}, for a job with periodic restore drills. */
@@ -1034,31 +777,16 @@ public sealed interface Event {
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
         }
-
-        @Override
-        public int level() {
-            return Feature.RESTORE_DRILLS.peerLevel();
-        }
     }
 
     /** A drill was requested. Precondition: the job exists, and its drills are in {@code epoch}. */
-    record DrillRequested(long job, long epoch, long atMillis) implements Event {
-        @Override
-        public int level() {
-            return Feature.RESTORE_DRILLS.peerLevel();
-        }
-    }
+    record DrillRequested(long job, long epoch, long atMillis) implements Event {}
 
     /**
      * A drill started. Precondition: the previous one has ended, and the runner is registered and
      * has no other.
      */
-    record DrillStarted(DrillRun run, long atMillis) implements Event {
-        @Override
-        public int level() {
-            return Feature.RESTORE_DRILLS.peerLevel();
-        }
-    }
+    record DrillStarted(DrillRun run, long atMillis) implements Event {}
 
     /**
      * A drill got a temporary volume. Precondition: the drill runs, and the id counters are {@code
@@ -1100,30 +828,13 @@ public sealed interface Event {
         public SelectorSet {
             labels = Labels.sorted(labels);
         }
-
-        @Override
-        public int level() {
-            return settings.calendar().isPresent()
-                    ? Feature.CALENDAR_SCHEDULES.peerLevel()
-                    : Feature.SELECTORS.peerLevel();
-        }
     }
 
     /** A selector was removed. Precondition: it exists. */
-    record SelectorRemoved(long id) implements Event {
-        @Override
-        public int level() {
-            return Feature.SELECTORS.peerLevel();
-        }
-    }
+    record SelectorRemoved(long id) implements Event {}
 
     /** A backup store was registered, or has new settings. */
-    record StoreSet(StoreRow row) implements Event {
-        @Override
-        public int level() {
-            return Feature.NAMED_STORES.peerLevel();
-        }
-    }
+    record StoreSet(StoreRow row) implements Event {}
 
     /** Like {@link ScheduleSet}, for a schedule with a calendar. */
     record CalendarScheduleSet(Counters expected, ScheduleRow schedule, ScheduleCalendar calendar)
@@ -1131,11 +842,6 @@ public sealed interface Event {
         @Override
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
-        }
-
-        @Override
-        public int level() {
-            return Feature.CALENDAR_SCHEDULES.peerLevel();
         }
     }
 
@@ -1151,52 +857,22 @@ public sealed interface Event {
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
         }
-
-        @Override
-        public int level() {
-            return Feature.CALENDAR_SCHEDULES.peerLevel();
-        }
     }
 
     /** A receiver of notifications was added. */
-    record ReceiverAdded(ReceiverRow row) implements Event {
-        @Override
-        public int level() {
-            return Feature.NOTIFICATIONS.peerLevel();
-        }
-    }
+    record ReceiverAdded(ReceiverRow row) implements Event {}
 
     /** A receiver was removed. */
-    record ReceiverRemoved(String name, UUID id) implements Event {
-        @Override
-        public int level() {
-            return Feature.NOTIFICATIONS.peerLevel();
-        }
-    }
+    record ReceiverRemoved(String name, UUID id) implements Event {}
 
     /** An operator has asked for a test message. */
-    record ReceiverTestRequested(String name, UUID id) implements Event {
-        @Override
-        public int level() {
-            return Feature.NOTIFICATIONS.peerLevel();
-        }
-    }
+    record ReceiverTestRequested(String name, UUID id) implements Event {}
 
     /** The leader has sent a message to a receiver, or has failed to. */
-    record DeliveryRecorded(String name, UUID id, Delivery delivery) implements Event {
-        @Override
-        public int level() {
-            return Feature.NOTIFICATIONS.peerLevel();
-        }
-    }
+    record DeliveryRecorded(String name, UUID id, Delivery delivery) implements Event {}
 
     /** A registered backup store was removed. */
-    record StoreRemoved(String name, String keyId) implements Event {
-        @Override
-        public int level() {
-            return Feature.NAMED_STORES.peerLevel();
-        }
-    }
+    record StoreRemoved(String name, String keyId) implements Event {}
 
     /**
      * The derived schedules of some volumes were created, changed or removed. New schedules get the
@@ -1233,28 +909,13 @@ public sealed interface Event {
         public SelectorsApplied {
             changes = List.copyOf(changes);
         }
-
-        @Override
-        public int level() {
-            return Feature.SELECTORS.peerLevel();
-        }
     }
 
     /** An attempt of an operation was asked to stop. Precondition: it is running. */
-    record OperationCancelled(OperationAttempt attempt, long atMillis) implements Event {
-        @Override
-        public int level() {
-            return Feature.CANCELLATION.peerLevel();
-        }
-    }
+    record OperationCancelled(OperationAttempt attempt, long atMillis) implements Event {}
 
     /** A backup job was protected from tenants. Precondition: it exists. */
-    record JobProtected(long job) implements Event {
-        @Override
-        public int level() {
-            return Feature.PROTECTED_SCHEDULES.peerLevel();
-        }
-    }
+    record JobProtected(long job) implements Event {}
 
     /** A change with a further precondition: a volume still has this version. */
     record Conditional(VolumeVersion expected, Event change) implements Event {
@@ -1267,11 +928,6 @@ public sealed interface Event {
         public Event unwrapped() {
             return change.unwrapped();
         }
-
-        @Override
-        public int level() {
-            return Math.max(Feature.CONDITIONS.peerLevel(), change.level());
-        }
     }
 
     /**
@@ -1282,93 +938,48 @@ public sealed interface Event {
         public SnapshotLabelled {
             expected = Labels.sorted(expected);
         }
-
-        @Override
-        public int level() {
-            return Feature.SNAPSHOT_LABELS.peerLevel();
-        }
     }
 
     /** A remote was added, changed or removed. Precondition: its row is the expected one. */
     record RemoteChanged(String name, Optional<RemoteRow> expected, Optional<RemoteRow> next)
-            implements Event {
-        @Override
-        public int level() {
-            return Feature.REPLICATION.peerLevel();
-        }
-    }
+            implements Event {}
 
     /**
      * A replication group was created or changed. Precondition: its row has the previous version,
      * its volumes allow the change, and their lossy activations add up to {@code losses}.
      */
-    record ReplicationChanged(ReplicationRow row, long losses) implements Event {
-        @Override
-        public int level() {
-            return Feature.REPLICATION.peerLevel();
-        }
-    }
+    record ReplicationChanged(ReplicationRow row, long losses) implements Event {}
 
     /**
      * Points of a replication group were dropped to free space. Precondition: that of the change.
      *
      * @param text the text of the cluster event
      */
-    record PointsDropped(ReplicationChanged change, String text) implements Event {
-        @Override
-        public int level() {
-            return Feature.SPACE_ORDER.peerLevel();
-        }
-    }
+    record PointsDropped(ReplicationChanged change, String text) implements Event {}
 
     /** A replication group was deleted. Precondition: it has this id and version. */
     record ReplicationDeleted(String name, UUID id, long version, boolean volumes)
-            implements Event {
-        @Override
-        public int level() {
-            return Feature.REPLICATION.peerLevel();
-        }
-    }
+            implements Event {}
 
     /** An epoch of a replicated volume has ended. Precondition: the volume is in a group. */
-    record IdleRecorded(VolumeId volume, long epoch, long seqs) implements Event {
-        @Override
-        public int level() {
-            return Feature.REPLICATION.peerLevel();
-        }
-    }
+    record IdleRecorded(VolumeId volume, long epoch, long seqs) implements Event {}
 
     /**
      * A volume was deleted, and is kept until it expires. If it is kept already, its snapshots were
      * deleted too. Preconditions: those of {@code deletion}.
      */
     record VolumeSoftDeleted(VolumeDeleted deletion, long atMillis, long expiresMillis)
-            implements Event {
-        @Override
-        public int level() {
-            return Feature.UNDELETE.peerLevel();
-        }
-    }
+            implements Event {}
 
     /**
      * A deleted volume came back. Precondition: it is kept since that time, and no other volume has
      * or reserves the name.
      */
     record VolumeUndeleted(VolumeId volume, long deletedMillis, String name, long atMillis)
-            implements Event {
-        @Override
-        public int level() {
-            return Feature.UNDELETE.peerLevel();
-        }
-    }
+            implements Event {}
 
     /** The deletion of a volume became permanent. Precondition: it is kept since that time. */
-    record VolumePurged(VolumeId volume, long deletedMillis, String reason) implements Event {
-        @Override
-        public int level() {
-            return Feature.UNDELETE.peerLevel();
-        }
-    }
+    record VolumePurged(VolumeId volume, long deletedMillis, String reason) implements Event {}
 
     /**
      * A volume's settings changed together. Precondition: it is not deleted, and has the expected
@@ -1379,12 +990,7 @@ public sealed interface Event {
             VolumeLabelled labels,
             Map<String, String> expected,
             Map<String, String> next)
-            implements Event {
-        @Override
-        public int level() {
-            return Math.max(policy.level(), SettingsRow.level(next));
-        }
-    }
+            implements Event {}
 
     /** A volume was created with a row of settings. */
     record CreatedWithSettings(VolumeCreated creation, Map<String, String> settings)
@@ -1397,11 +1003,6 @@ public sealed interface Event {
         @Override
         public Event unwrapped() {
             return creation;
-        }
-
-        @Override
-        public int level() {
-            return Math.max(creation.level(), SettingsRow.level(settings));
         }
     }
 
@@ -1416,86 +1017,41 @@ public sealed interface Event {
         public Event unwrapped() {
             return creation.unwrapped();
         }
-
-        @Override
-        public int level() {
-            return Math.max(creation.level(), Feature.EXTERNAL_SOURCES.peerLevel());
-        }
     }
 
     /** The row of a source was replaced or removed, if it still has this version. */
-    record SourceChanged(VolumeId volume, long version, Optional<SourceRow> next) implements Event {
-        @Override
-        public int level() {
-            return Feature.EXTERNAL_SOURCES.peerLevel();
-        }
-    }
+    record SourceChanged(VolumeId volume, long version, Optional<SourceRow> next)
+            implements Event {}
 
     /** A volume stopped reading from its source. What it had not copied now reads as zeros. */
-    record SourceAbandoned(VolumeId volume) implements Event {
-        @Override
-        public int level() {
-            return Feature.EXTERNAL_SOURCES.peerLevel();
-        }
-    }
+    record SourceAbandoned(VolumeId volume) implements Event {}
 
     /** The cluster's settings for deletion were replaced. No precondition. */
-    record DeletionConfigured(DeletionSettings settings) implements Event {
-        @Override
-        public int level() {
-            return (settings.explicit() ? Feature.EXPLICIT_DELETION : Feature.UNDELETE).peerLevel();
-        }
-    }
+    record DeletionConfigured(DeletionSettings settings) implements Event {}
 
     /**
      * Like {@link ReplicationChanged}, but the volumes may change, and every promotion keeps the
      * points.
      */
-    record ReplicationRevised(ReplicationRow row, long losses) implements Event {
-        @Override
-        public int level() {
-            return Feature.REPLICATED_SETTINGS.peerLevel();
-        }
-    }
+    record ReplicationRevised(ReplicationRow row, long losses) implements Event {}
 
     /**
      * The other cluster of a group has told its settings, or the period that it keeps as the
      * replica.
      */
     record PeerSettingsRecorded(
-            String name, UUID id, GroupSettings settings, Optional<Period> every) implements Event {
-        @Override
-        public int level() {
-            return settings.hasCalendars()
-                    ? Feature.CALENDAR_SCHEDULES.peerLevel()
-                    : Feature.REPLICATED_SETTINGS.peerLevel();
-        }
-    }
+            String name, UUID id, GroupSettings settings, Optional<Period> every)
+            implements Event {}
 
     /** A replica was renamed between two transfers, and its old names were freed. */
-    record ReplicaRenamed(VolumeId volume, String from, String to) implements Event {
-        @Override
-        public int level() {
-            return Feature.REPLICATED_SETTINGS.peerLevel();
-        }
-    }
+    record ReplicaRenamed(VolumeId volume, String from, String to) implements Event {}
 
     /** The row of an NVMe host's key was added, changed or removed. */
     record HostKeyChanged(String host, Optional<HostKeyRow> expected, Optional<HostKeyRow> next)
-            implements Event {
-        @Override
-        public int level() {
-            return Feature.HOST_KEYS.peerLevel();
-        }
-    }
+            implements Event {}
 
     /** A volume has adopted an identity. */
-    record IdentityAdopted(IdentityRow row) implements Event {
-        @Override
-        public int level() {
-            return Feature.DISK_IDENTITIES.peerLevel();
-        }
-    }
+    record IdentityAdopted(IdentityRow row) implements Event {}
 
     /**
      * The list of machines was replaced.
@@ -1506,12 +1062,7 @@ public sealed interface Event {
      */
     record MachinesChanged(
             long expected, MachineList list, Optional<JoinTokenRow> token, String text)
-            implements Event {
-        @Override
-        public int level() {
-            return Feature.MACHINES.peerLevel();
-        }
-    }
+            implements Event {}
 
     /**
      * Join tokens were created or deleted.
@@ -1519,23 +1070,13 @@ public sealed interface Event {
      * @param removed the rows as they must still be
      */
     record JoinTokensChanged(Optional<JoinTokenRow> added, List<JoinTokenRow> removed, String text)
-            implements Event {
-        @Override
-        public int level() {
-            return Feature.MACHINES.peerLevel();
-        }
-    }
+            implements Event {}
 
     /** Requests are no longer recognized when they are repeated. */
     record RequestsExpired(List<UUID> requests) implements Event {
         /** Copies the list. */
         public RequestsExpired {
             requests = List.copyOf(requests);
-        }
-
-        @Override
-        public int level() {
-            return Feature.REQUEST_EXPIRY.peerLevel();
         }
     }
 }

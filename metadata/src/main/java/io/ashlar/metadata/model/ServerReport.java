@@ -19,8 +19,7 @@ import java.util.Set;
  *     out
  * @param volumes the activity of the volumes that it serves or resyncs, limited to the {@link
  *     #MOST_VOLUMES} busiest
- * @param abilities the server's feature level ({@link Feature}). Each level includes the lower
- *     ones. A feature is enabled only when all live servers support it
+ * @param abilities the {@linkplain ClusterVersion#serverLevel level} of the server's release
  * @param masterKeys the ids of the master keys that the server has; it can serve an encrypted
  *     volume only if one of them wraps the volume's key
  * @param load the server's device latencies, mirror sizes and copy activity
@@ -35,45 +34,10 @@ public record ServerReport(
         Set<MasterId> masterKeys,
         ServerLoad load) {
 
-    // The constants for single levels are released. New code uses Feature.
+    /** The level of the servers of this release. */
+    public static final int ABILITIES = ClusterVersion.LATEST.serverLevel();
 
-    /** The feature level that supports snapshots. */
-    public static final int SNAPSHOTS = 1;
-
-    /** The feature level that restricts a published volume to its nodes. */
-    public static final int PUBLICATIONS = 2;
-
-    /** The feature level that supports encrypted volumes. */
-    public static final int ENCRYPTION = 3;
-
-    /**
-     * The feature level that reports a {@link ServerLoad}, and supports device classes, a minimum
-     * number of copies, and maintenance mode.
-     */
-    public static final int BALANCING = 4;
-
-    /** The feature level that flattens clones on request, and trims deleted volumes. */
-    public static final int FLATTEN = BALANCING;
-
-    /** The feature level that refuses changes from a node with a read-only publication. */
-    public static final int READ_ONLY_PUBLICATIONS = BALANCING;
-
-    /**
-     * The feature level that can coordinate a volume for NVMe hosts, and keeps the claims of their
-     * paths. It does not imply that the server listens for NVMe.
-     */
-    public static final int NVME = 5;
-
-    /** The feature level that finds a renamed volume by its former names. */
-    public static final int RENAME = NVME;
-
-    /** The feature level that serves NVMe subsystems whose NQN has a publication's number. */
-    public static final int NUMBERED_SUBSYSTEMS = 6;
-
-    /** The feature level of servers of this version. */
-    public static final int ABILITIES = 11;
-
-    /** An empty report, as servers of the first version send it. */
+    /** An empty report. */
     public static final ServerReport NONE = new ServerReport("", List.of(), List.of());
 
     /**

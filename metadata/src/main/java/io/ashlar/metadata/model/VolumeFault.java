@@ -81,17 +81,9 @@ public record VolumeFault(
             this.writes = writes;
         }
 
-        /** Returns the metadata feature level from which a caller knows this kind. */
+        /** Returns the level from which a caller knows this kind. */
         int level() {
-            if (this == MIRROR_DAMAGED) {
-                return Feature.DAMAGED_MIRRORS.peerLevel();
-            }
-            if (this == SOURCE || this == NO_SOURCE) {
-                return Feature.EXTERNAL_SOURCES.peerLevel();
-            }
-            return isRole() || this == PARENT_DAMAGED || this == SNAPSHOT_DAMAGED
-                    ? Feature.REPLICA_HEALTH.peerLevel()
-                    : 0;
+            return this == MIRROR_DAMAGED ? ClusterVersion.V0_4_0.level() : 0;
         }
 
         /** Whether clients are refused because of the role of a replication group. */

@@ -21,7 +21,6 @@ public enum VolumeSetting {
             Type.COUNT,
             "3",
             Storage.POLICY,
-            Feature.ORIGINAL,
             Inherited.EXCEPT_BY_REPLICAS,
             "The number of copies, each on a different server."),
     MIN_IN_SYNC(
@@ -29,7 +28,6 @@ public enum VolumeSetting {
             Type.COUNT,
             "1",
             Storage.POLICY,
-            Feature.ORIGINAL,
             Inherited.ALWAYS,
             "A slow mirror is not dropped if that would leave fewer than this many in-sync mirrors."),
     MIN_COPIES(
@@ -37,7 +35,6 @@ public enum VolumeSetting {
             Type.COUNT,
             "0",
             Storage.POLICY,
-            Feature.MIRROR_RULES,
             Inherited.ALWAYS,
             "Writes wait while fewer than this many mirrors are in sync. 0 means 2 with three or more mirrors, and otherwise 1."),
     DEVICE_CLASS(
@@ -45,7 +42,6 @@ public enum VolumeSetting {
             Type.CLASS,
             DeviceClass.ANY,
             Storage.POLICY,
-            Feature.MIRROR_RULES,
             Inherited.ALWAYS,
             "Stores the mirrors only on devices of this class, such as nvme or hdd, or on any."),
     STRICT_ZONES(
@@ -53,7 +49,6 @@ public enum VolumeSetting {
             Type.FLAG,
             "false",
             Storage.POLICY,
-            Feature.MIRROR_RULES,
             Inherited.ALWAYS,
             "Never places two mirrors of an extent in the same zone."),
     IOPS(
@@ -61,7 +56,6 @@ public enum VolumeSetting {
             Type.NUMBER,
             "0",
             Storage.POLICY,
-            Feature.INITIAL_LIMITS,
             Inherited.ALWAYS,
             "The limit on requests per second for all clients together. At least 100, or 0 for no limit."),
     BANDWIDTH(
@@ -69,7 +63,6 @@ public enum VolumeSetting {
             Type.BYTES,
             "0",
             Storage.POLICY,
-            Feature.INITIAL_LIMITS,
             Inherited.ALWAYS,
             "The limit on bytes per second for all clients together. At least 8MiB, or 0 for no limit."),
     BURST(
@@ -77,7 +70,6 @@ public enum VolumeSetting {
             Type.SECONDS,
             "0",
             Storage.POLICY,
-            Feature.INITIAL_LIMITS,
             Inherited.ALWAYS,
             "Seconds of unused allowance that the volume may spend in a burst."),
     COMPRESSION(
@@ -85,7 +77,6 @@ public enum VolumeSetting {
             Type.CODEC,
             "off",
             Storage.LABEL,
-            Feature.COMPRESSION,
             Inherited.ALWAYS,
             "Compresses the volume's blocks in the background: zstd or off. It cannot be combined with encryption."),
     DELETE_PROTECTION(
@@ -93,7 +84,6 @@ public enum VolumeSetting {
             Type.FLAG,
             "false",
             Storage.TABLE,
-            Feature.VOLUME_SETTINGS,
             Inherited.BY_REPLACEMENTS,
             "Refuses every deletion of the volume.");
 
@@ -145,7 +135,6 @@ public enum VolumeSetting {
     private final Type type;
     private final String defaultText;
     private final Storage storage;
-    private final Feature feature;
     private final Inherited inherited;
     private final String help;
 
@@ -154,14 +143,12 @@ public enum VolumeSetting {
             Type type,
             String defaultText,
             Storage storage,
-            Feature feature,
             Inherited inherited,
             String help) {
         this.key = key;
         this.type = type;
         this.defaultText = defaultText;
         this.storage = storage;
-        this.feature = feature;
         this.inherited = inherited;
         this.help = help;
     }
@@ -198,11 +185,6 @@ public enum VolumeSetting {
 
     public Storage storage() {
         return storage;
-    }
-
-    /** Returns what a cluster needs for a value other than the default. */
-    public Feature feature() {
-        return feature;
     }
 
     /** Whether clones inherit it, and volumes that are restored next to their original. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
@@ -29,7 +30,6 @@ import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
 import io.ashlar.metadata.codec.BatchCodec;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -175,7 +175,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
      * What a leader knows before its first poll. A group of one needs no more to use all features.
      */
     private static Observed ownLevelOnly(PeerConfig config) {
-        return new Observed(Map.of(), Set.of(), Map.of(config.self().toString(), Event.LEVEL));
+        return new Observed(
+                Map.of(),
+                Set.of(),
+                Map.of(config.self().toString(), ClusterVersion.LATEST.level()));
     }
 
     /** Returns the registry of the servers' open heartbeat streams. */
@@ -556,7 +559,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     private Observed observe(TablesView view, long now) {
         // Once an event of the highest level is applied, all peers are known to support it.
-        if (view.tally().level() < Event.LEVEL) {
+        if (view.tally().level() < ClusterVersion.LATEST.level()) {
             levels.poll(others(), now);
         }
         Map<String, Integer> known = new HashMap<>();
@@ -564,7 +567,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         members()
                 .named()
                 .forEach((address, name) ->
-                        known.put(name, address.equals(here) ? Event.LEVEL : levels.of(address)));
+                        known.put(
+                                name,
+                                address.equals(here)
+                                        ? ClusterVersion.LATEST.level()
+                                        : levels.of(address)));
         reachability.pollPaths(view, now);
         Map<ServerId, ServerReport> reports =
                 kubernetes.addTo(copies.addTo(reachability.reports(view)), now);

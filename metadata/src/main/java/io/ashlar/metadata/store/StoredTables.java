@@ -1,5 +1,6 @@
 package io.ashlar.metadata.store;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
@@ -7,7 +8,6 @@ import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -96,7 +96,7 @@ final class StoredTables extends DeclaredTables {
     @Override
     public void putTally(Tally tally) {
         // A leader trusts this level, so no older peer may continue from these tables.
-        if (tally.level() >= Feature.SINGLE_COPY.peerLevel()) {
+        if (tally.level() >= ClusterVersion.V0_4_0.level()) {
             Store.raiseFormat(bytes, StorageFormat.SAFE_DEFAULTS.number());
         }
         bytes.put(

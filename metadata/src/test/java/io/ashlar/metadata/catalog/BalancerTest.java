@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.enterMaintenance;
-import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static io.ashlar.metadata.catalog.ThinCluster.MIB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -213,8 +212,7 @@ class BalancerTest {
     /** The conditions that pause the balancer. */
     enum Pause {
         DEGRADED,
-        MAINTENANCE,
-        OLDER_SERVER
+        MAINTENANCE
     }
 
     private void pause(Pause pause) {
@@ -231,7 +229,6 @@ class BalancerTest {
             }
             case MAINTENANCE ->
                     cluster.catalog.submit(enterMaintenance(5, MaintenanceWindow.Check.NONE));
-            case OLDER_SERVER -> cluster.older.add(server(5));
         }
     }
 
@@ -255,11 +252,8 @@ class BalancerTest {
     }
 
     @Test
-    void proposesNothingWhileOffOrWhileAPeerIsOlder() {
+    void proposesNothingWhileOff() {
         threeFullAndOneEmpty(100);
-        cluster.peerLevel = 6;
-        assertNothingMoves();
-        cluster.peerLevel = 7;
         cluster.done(new Command.SwitchBalancer(false));
         cluster.done(new Command.Configure(new ClusterSettings(0, Duration.ofHours(1))));
         assertNothingMoves();

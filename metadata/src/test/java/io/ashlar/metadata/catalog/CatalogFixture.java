@@ -69,11 +69,6 @@ class CatalogFixture {
         return (Answer.Heard) catalog.ask(new Query.Heartbeat(server(n), 1, report));
     }
 
-    /** Reports that server n runs a version with this feature level. */
-    void reportLevel(int n, int level) {
-        heartbeat(n, ABLE.withAbilities(level));
-    }
-
     Answer accepted(Command command) {
         Answer answer = catalog.submit(command);
         assertFalse(answer instanceof Answer.Rejected, answer::toString);

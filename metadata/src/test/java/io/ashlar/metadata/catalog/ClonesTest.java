@@ -2,12 +2,10 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.answerOf;
 import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.newVolume;
-import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
@@ -28,7 +26,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.Problem;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -344,10 +341,6 @@ class ClonesTest extends CatalogFixture {
         done(releaseLease(db, 1, row(db).lease().epoch()));
         assertEquals(List.of(db), neglected(1, 2, 3));
 
-        reportLevel(3, ServerReport.ENCRYPTION);
-        assertEquals(List.of(), neglected(1, 2, 3), "an older server would not trim it");
-        heartbeat(3, ABLE);
-
         done(new Command.RecordTrimmed(db));
         assertEquals(List.of(), neglected(1, 2, 3));
     }
@@ -372,12 +365,9 @@ class ClonesTest extends CatalogFixture {
     }
 
     @Test
-    void flatteningIsRefusedWhileAServerWouldIgnoreIt() {
-        VolumeRow test = cloned("db", "monday", "test");
-        reportLevel(3, ServerReport.ENCRYPTION);
-        refused(ErrorCode.WRONG_VERSION, new Command.FlattenVolume(test.id()));
+    void flatteningAVolumeThatIsNoCloneChangesNothing() {
+        done(new Command.FlattenVolume(volume("db").id()));
         assertEquals(List.of(), copying());
-        done(new Command.FlattenVolume(volume("db").id())); // not a clone
     }
 
     private static Command keepingSnapshots(String volume) {
@@ -441,13 +431,6 @@ class ClonesTest extends CatalogFixture {
         Tables copy = imported();
         assertEquals(Optional.of(db.id()), copy.names().get("db"));
         assertEquals(0, copy.tally().volumes());
-    }
-
-    @Test
-    void keepingSnapshotsNeedsPeersThatKnowIt() {
-        GroupState mixed = Cluster.group(Map.of(), Map.of("old", 6));
-        Plan plan = Planner.plan(tables, mixed, keepingSnapshots("db"));
-        assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(plan)));
     }
 
     @Test

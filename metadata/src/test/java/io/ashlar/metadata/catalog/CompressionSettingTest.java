@@ -62,10 +62,8 @@ class CompressionSettingTest {
     }
 
     @Test
-    void refusesUnknownValuesAndOlderServers() {
+    void refusesUnknownValues() {
         cluster.refused(ErrorCode.INVALID, set("lz4"));
-        cluster.reportLevel(2, 7);
-        cluster.refused(ErrorCode.WRONG_VERSION, "without compression", set("zstd"));
         cluster.accepted(set("off"));
         assertEquals(Map.of(), cluster.row(db).labels());
     }

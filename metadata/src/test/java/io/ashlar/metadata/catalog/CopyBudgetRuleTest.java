@@ -49,12 +49,4 @@ class CopyBudgetRuleTest extends CatalogFixture {
     void theBudgetIsDividedEvenlyWhileNoServerCopies() {
         assertEquals(Collections.nCopies(SERVERS, BUDGET / SERVERS), shares(0, ABLE));
     }
-
-    @Test
-    void serversOfAnEarlierReleaseCountAsCopying() {
-        List<Long> shares = shares(2, ABLE.withAbilities(ServerReport.ENCRYPTION));
-        assertTrue(
-                shares.getFirst() > BUDGET / 3 && shares.getFirst() <= BUDGET / 2,
-                shares::toString);
-    }
 }

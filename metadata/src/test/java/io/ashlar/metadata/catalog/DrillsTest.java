@@ -51,7 +51,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -253,20 +252,6 @@ class DrillsTest extends CatalogFixture {
         assertEquals(first, accepted(create));
         accepted(creation(row().run().orElseThrow(), GIB));
         assertEquals(2, tables.volumes().rows().size(), "the next volume replaces it");
-    }
-
-    @Test
-    void aServerThatCannotFindTheVolumeIsNamed() {
-        backUp();
-        DrillRun run = start();
-        ServerId old = Cluster.server(2);
-        ServerReport current = Objects.requireNonNull(reports.get(old));
-        catalog.ask(new Query.Heartbeat(old, 1, current.withAbilities(4)));
-
-        refused(ErrorCode.WRONG_VERSION, old.toString(), creation(run, GIB));
-
-        catalog.ask(new Query.Heartbeat(old, 1, current.withAbilities(5)));
-        accepted(creation(run, GIB));
     }
 
     @Test

@@ -18,7 +18,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
@@ -67,13 +66,6 @@ class EncryptionTest extends CatalogFixture {
     }
 
     @Test
-    void isMadeOnlyIfAllServersKnowEncryption() {
-        reportLevel(1, ServerReport.PUBLICATIONS);
-        assertEquals(ErrorCode.WRONG_VERSION, refusal(create("secret", encrypted(OLD))));
-        assertInstanceOf(Answer.Volume.class, create("plain", PLAIN));
-    }
-
-    @Test
     void goesOnlyToServersThatHaveItsMasterKey() {
         VolumeId secret = Cluster.view(create("secret", encrypted(OLD))).volume().id();
         VolumeId plain = Cluster.view(create("plain", PLAIN)).volume().id();
@@ -86,13 +78,6 @@ class EncryptionTest extends CatalogFixture {
         assertEquals(
                 ErrorCode.LOCKED,
                 refusal(catalog.ask(new Query.WantHandover("secret", Optional.of(server(1))))));
-    }
-
-    @Test
-    void neverGoesToAServerThatWouldNotEncrypt() {
-        VolumeId secret = Cluster.view(create("secret", encrypted(OLD))).volume().id();
-        reportLevel(2, ServerReport.PUBLICATIONS);
-        assertEquals(ErrorCode.WRONG_VERSION, refusal(acquire(secret, 2)));
     }
 
     @Test

@@ -22,7 +22,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.health.HostHealth;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.KnownPaths;
@@ -33,7 +32,6 @@ import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
@@ -68,7 +66,6 @@ class HostPathsTest {
     /** The servers that send heartbeats but no path reports, and those of an earlier version. */
     private final Set<Integer> silent = new HashSet<>();
 
-    private final Set<Integer> outdated = new HashSet<>();
     private final VolumeId db;
 
     HostPathsTest() {
@@ -97,11 +94,8 @@ class HostPathsTest {
                     .isEmpty()) {
                 continue;
             }
-            int level = Feature.HOST_PATHS.serverLevel() - (outdated.contains(n) ? 1 : 0);
-            leader.heard(
-                    new Query.Heartbeat(
-                            server(n), row(n).nonce(), ServerReport.NONE.withAbilities(level)));
-            if (!silent.contains(n) && !outdated.contains(n)) {
+            leader.heard(new Query.Heartbeat(server(n), row(n).nonce(), Cluster.ABLE));
+            if (!silent.contains(n)) {
                 leader.heard(
                         new Query.ReportPaths(
                                 server(n),
@@ -341,24 +335,6 @@ class HostPathsTest {
         silent.remove(2);
         report();
         accepted(enter(1));
-    }
-
-    @Test
-    void serversOfAnEarlierVersionCauseNeitherAWarningNorARefusal() {
-        outdated.addAll(List.of(2, 3));
-        elect();
-        connect(1);
-        pass(GRACE);
-        assertEquals("UNKNOWN: LIVE UNKNOWN UNKNOWN", paths());
-        assertEquals(List.of(), problems());
-        assertEquals(2, health().unreportedServers());
-        assertEquals(List.of(server(2), server(3)), onServer(1).unchecked());
-        assertEquals(List.of(), onServer(2).unchecked());
-        event(enter(1));
-        connect();
-        assertEquals(new Answer.ServerPaths(false, List.of(), List.of(server(2))), onServer(2));
-        accepted(enter(2));
-        assertEquals("", risk(2));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +13,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ExtentFlush;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.table.Schema;
@@ -108,7 +108,7 @@ final class IdleExtentsTest extends CatalogFixture {
 
     @Test
     void aNewHostStartsCleanOnlyIfNoEarlierWriterIsLeft() {
-        tables.putTally(tables.tally().withLevel(Feature.IDLE_EXTENTS.peerLevel()));
+        tables.putTally(tables.tally().withLevel(ClusterVersion.MINIMUM.level()));
         heartbeat(1, Cluster.ABLE);
         Publications now = publish(Publications.NONE.with("nqn.2026-01.test:a", false, true));
         assertTrue(reportsPowerCutAt(8));

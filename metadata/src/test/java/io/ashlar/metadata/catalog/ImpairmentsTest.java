@@ -51,7 +51,6 @@ class ImpairmentsTest extends CatalogFixture {
     private int offset;
 
     private int servers = 3;
-    private int abilities = ServerReport.ABILITIES;
 
     ImpairmentsTest() {
         now = 1;
@@ -103,7 +102,7 @@ class ImpairmentsTest extends CatalogFixture {
         for (int n = 1; n <= servers; n++) {
             ServerReport report =
                     ServerReport.NONE
-                            .withAbilities(abilities)
+                            .withAbilities(ServerReport.ABILITIES)
                             .withLoad(ServerLoad.NONE.withProbes(probes(n)));
             leader.heard(new Query.Heartbeat(server(n), 1, report));
             heartbeat(n, report);
@@ -225,15 +224,6 @@ class ImpairmentsTest extends CatalogFixture {
 
     private static Command acquire(VolumeId volume, int n) {
         return new Command.AcquireLease(volume, new Holder(server(n), 1), false);
-    }
-
-    @Test
-    void aServerThatCannotForwardAfterARefusalGetsTheLease() {
-        VolumeId volume = addVolume("db", 1 << 20, 3).volume().id();
-        abilities = 0;
-        impair(2, Cause.FLAPPING_LINK);
-        assertEquals(Set.of(server(2)), blamed().keySet());
-        accepted(acquire(volume, 2));
     }
 
     @Test

@@ -2,12 +2,10 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
-import static io.ashlar.metadata.catalog.Cluster.answerOf;
 import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.exportRows;
 import static io.ashlar.metadata.catalog.Cluster.newVolume;
-import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -417,22 +415,6 @@ class JobsTest extends CatalogFixture {
                 new Command.SetJob(
                         List.of("data"), new Recurrence(Period.parse("60w"), 0), TASK, now));
         refused(ErrorCode.INVALID, "runner", new Command.RegisterRunner(1, "a b"));
-    }
-
-    @Test
-    void nothingOfJobsIsWrittenWhileAPeerRunsAnEarlierVersion() {
-        String old = "m1@127.0.0.1:7100";
-        GroupState group = Cluster.group(Cluster.able(tables), Map.of(old, 6));
-        BackupRow backup =
-                new BackupRow(new VolumeId(1), new SnapshotId(2), now, "/b", "n", List.of());
-        for (Command command :
-                List.of(
-                        hourly(TASK, "data"),
-                        new Command.RegisterRunner(1, "r"),
-                        new Command.RecordBackup(backup, 0, 0))) {
-            Answer answer = answerOf(Planner.plan(tables, group, command));
-            assertEquals(ErrorCode.WRONG_VERSION, refusal(answer));
-        }
     }
 
     @Test

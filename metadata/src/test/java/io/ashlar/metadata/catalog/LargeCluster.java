@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.eventOf;
@@ -110,7 +111,7 @@ final class LargeCluster {
     }
 
     private GroupState observe() {
-        return Cluster.group(reports, Map.of(PEER, Event.LEVEL));
+        return Cluster.group(reports, Map.of(PEER, ClusterVersion.LATEST.level()));
     }
 
     /** Measures the planning steps of a scenario. Applying the plans is not part of them. */

@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog;
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
-import static io.ashlar.metadata.catalog.Cluster.answerOf;
 import static io.ashlar.metadata.catalog.Cluster.assertRefused;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
@@ -107,12 +106,12 @@ class MaintenanceTest extends CatalogFixture {
         assertEquals("", status(1).risk());
     }
 
-    private Plan plan(TablesView tables, int level, Command command) {
-        return Planner.plan(tables, Cluster.group(Map.of(), Map.of("m1@h:1", level), now), command);
+    private Plan plan(TablesView tables, Command command) {
+        return Planner.plan(tables, Cluster.group(Map.of(), Map.of(), now), command);
     }
 
     private Event planEnter(TablesView tables, int n) {
-        return eventOf(plan(tables, Event.LEVEL, enterMaintenance(n, Check.SPARE_COPY)));
+        return eventOf(plan(tables, enterMaintenance(n, Check.SPARE_COPY)));
     }
 
     @Test
@@ -195,7 +194,7 @@ class MaintenanceTest extends CatalogFixture {
     }
 
     @Test
-    void refusesBadInputAndEarlierMetadataPeers() {
+    void refusesBadInput() {
         assertRefused(ErrorCode.NOT_FOUND, "server-9", enter(9));
         assertRefused(ErrorCode.NOT_FOUND, "server-9", exit(9));
         for (Duration duration : List.of(Duration.ZERO, Duration.ofDays(8))) {
@@ -204,8 +203,6 @@ class MaintenanceTest extends CatalogFixture {
                     "7 days",
                     new Command.EnterMaintenance(server(1), duration, Check.NONE));
         }
-        Plan plan = plan(imported(), 6, enterMaintenance(1, Check.NONE));
-        assertRefused(ErrorCode.WRONG_VERSION, "m1@h:1", answerOf(plan));
         now = 0;
         assertRefused(ErrorCode.UNAVAILABLE, "try again", enter(1));
     }
@@ -213,7 +210,7 @@ class MaintenanceTest extends CatalogFixture {
     @Test
     void survivesARestartEvenOnePlannedEarlier() {
         Tables tables = imported();
-        Event restart = eventOf(plan(tables, Event.LEVEL, register(1, 2)));
+        Event restart = eventOf(plan(tables, register(1, 2)));
         Applier.apply(tables, planEnter(tables, 1));
         assertInstanceOf(Outcome.Applied.class, Applier.apply(tables, restart));
         assertEquals(List.of(server(1)), MaintenanceRule.inMaintenance(tables));

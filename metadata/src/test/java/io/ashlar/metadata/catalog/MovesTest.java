@@ -388,22 +388,4 @@ class MovesTest {
         cluster.step(Duration.ofMinutes(40).toNanos());
         assertEquals(Optional.empty(), cluster.row(second).move());
     }
-
-    /** Such a server reports no sizes, so its copy never appears to grow. */
-    @Test
-    void aMoveToAServerOfAnEarlierVersionNeverCountsAsStalled() {
-        cluster.copying = false;
-        cluster.done(move(10, 40));
-        cluster.older.add(server(4));
-        cluster.run(3);
-
-        cluster.step(Duration.ofHours(2).toNanos());
-        assertTrue(cluster.row(EXTENT).move().isPresent());
-
-        cluster.older.clear();
-        cluster.run(3);
-        assertTrue(cluster.row(EXTENT).move().isPresent(), "the hour starts with the upgrade");
-        cluster.step(Duration.ofHours(2).toNanos());
-        assertCancelled();
-    }
 }

@@ -5,7 +5,6 @@ import static io.ashlar.common.error.ErrorCode.CONFLICT;
 import static io.ashlar.common.error.ErrorCode.INVALID;
 import static io.ashlar.common.error.ErrorCode.IN_USE;
 import static io.ashlar.common.error.ErrorCode.NOT_FOUND;
-import static io.ashlar.common.error.ErrorCode.WRONG_VERSION;
 import static io.ashlar.metadata.catalog.ApiCluster.cloneOf;
 import static io.ashlar.metadata.catalog.ApiCluster.newVolume;
 import static io.ashlar.metadata.catalog.Cluster.advertiseNvme;
@@ -28,7 +27,6 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.ServerReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +161,7 @@ class NamingTest {
     }
 
     @Test
-    void kubernetesVolumesOlderServersAndTooManyNamesAreRefused() {
+    void kubernetesVolumesAndTooManyNamesAreRefused() {
         String claim = "pvc-" + new UUID(1, 2);
         cluster.make(claim);
         cluster.refused(IN_USE, "Kubernetes", rename(claim, "mine"));
@@ -174,9 +172,6 @@ class NamingTest {
             cluster.accepted(rename(cluster.row(db).name(), "v" + i));
         }
         cluster.refused(CONFLICT, rename(cluster.row(db).name(), "last"));
-
-        cluster.reportLevel(2, ServerReport.BALANCING);
-        cluster.refused(WRONG_VERSION, rename("mine", "yours"));
     }
 
     @Test
@@ -203,7 +198,7 @@ class NamingTest {
         cluster.accepted(label("parent", "1"));
         cluster.snapshot(db);
         Map<String, String> own = Map.of("own", "1");
-        assertEquals(Event.API_LEVEL, cluster.plan(newVolume("v").withLabels(own)).level());
+        assertEquals(8, cluster.plan(newVolume("v").withLabels(own)).level());
         assertEquals(own, cluster.volumeAfter(newVolume("v").withLabels(own)).labels());
         assertEquals(own, cluster.volumeAfter(cloneOf("db", "c").withLabels(own)).labels());
         cluster.refused(INVALID, newVolume("w").withLabels(Map.of("", "")));

@@ -1,22 +1,20 @@
 package io.ashlar.metadata.catalog;
 
+import java.util.Map;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.NEW_LEADER;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
-import static io.ashlar.metadata.catalog.Cluster.answerOf;
 import static io.ashlar.metadata.catalog.Cluster.assertFails;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.exportRows;
 import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.importRows;
-import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
@@ -36,7 +34,6 @@ import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.PublishedSubsystem;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
@@ -49,7 +46,6 @@ import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -170,34 +166,11 @@ class NvmeTest extends CatalogFixture {
     }
 
     @Test
-    void nothingIsWrittenThatAnOlderPeerWouldDrop() {
-        GroupState mixed = Cluster.group(Map.of(), Map.of("m@h:1", Event.NVME_LEVEL - 1));
-        for (Command command : List.of(advertise(1, 4420), create("large", GIB, 4096))) {
-            Plan plan = Planner.plan(tables, mixed, command);
-            Answer answer = answerOf(plan);
-            assertEquals(ErrorCode.WRONG_VERSION, refusal(answer));
-        }
-    }
-
-    @Test
-    void aHostNeedsAListenerAndServersThatSupportNvme() {
+    void aHostNeedsAListener() {
         refused(ErrorCode.CONFLICT, "no server listens", publish("db", HOST));
         accepted(advertise(1, 4420));
-        reportLevel(2, ServerReport.BALANCING);
-        refused(
-                ErrorCode.WRONG_VERSION,
-                "'server-2' runs a version without NVMe",
-                publish("db", HOST));
         accepted(publish("db", "an NBD client"));
-
-        reportLevel(2, ServerReport.NVME);
         accepted(publish("db", HOST));
-
-        reportLevel(2, ServerReport.BALANCING);
-        refused(
-                ErrorCode.WRONG_VERSION,
-                "without NVMe",
-                new Command.AcquireLease(db, holder(2, 1), true));
     }
 
     @Test
@@ -302,16 +275,13 @@ class NvmeTest extends CatalogFixture {
     void anEarlierReleaseNeverServesANumberedSubsystemUnderItsPlainNqn() {
         allListen();
         endAPublication();
-        reportLevel(2, ServerReport.NVME);
-        refused(ErrorCode.WRONG_VERSION, "'server-2'", publish("db", HOST));
-        reportLevel(2, ServerReport.ABILITIES);
 
         VolumeRow row = volumeAfter(publish("db", HOST));
 
         assertEquals(List.of(), names(HOST));
         assertFalse(Nqn.isValid(RowCodec.encode(row).getPublications().getRows(0).getNode()));
         assertEquals(row, RowCodec.decode(RowCodec.encode(row)));
-        assertTrue(new Event.VolumePublished(db, row.publications()).level() > Event.NVME_LEVEL);
+        assertEquals(9, new Event.VolumePublished(db, row.publications()).level());
     }
 
     private static Command requireAuthentication(String name, String host, boolean required) {
@@ -357,9 +327,6 @@ class NvmeTest extends CatalogFixture {
     void anEarlierReleaseNeverServesAPublicationThatRequiresAuthentication() {
         allListen();
         SnapshotId snapshot = snapshot("db");
-        reportLevel(2, ServerReport.NUMBERED_SUBSYSTEMS);
-        refused(ErrorCode.WRONG_VERSION, "'server-2'", requireAuthentication("db", HOST, true));
-        reportLevel(2, ServerReport.ABILITIES);
 
         accepted(requireAuthentication("db@s", HOST, true));
         VolumeView view = view(accepted(requireAuthentication("db", HOST, true)));

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -249,7 +250,7 @@ final class PairCluster {
     }
 
     GroupState group() {
-        return Cluster.group(reports, Map.of(PEER, Event.LEVEL), millis);
+        return Cluster.group(reports, Map.of(PEER, ClusterVersion.LATEST.level()), millis);
     }
 
     Plan plan(Command command) {

@@ -2,13 +2,11 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
-import static io.ashlar.metadata.catalog.Cluster.answerOf;
 import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -77,19 +75,6 @@ class PolicyTest extends CatalogFixture {
         configure(new VolumePolicy(1, 1));
         look();
         assertEquals(2, firstExtent(id).retiring().size());
-    }
-
-    /** A new leader knows no peer's feature level, and a dead peer never reports one. */
-    @Test
-    void aSilentPeerDoesNotBlockAFeatureLevelAlreadyInUse() {
-        GroupState silent =
-                new GroupState(List.of("one@a:1", "two@b:1"), "one@a:1", 0, Duration.ZERO);
-        Command less = new Command.ConfigureVolume(id, row(id).policy(), new VolumePolicy(1, 1));
-        assertEquals(
-                ErrorCode.WRONG_VERSION, refusal(answerOf(Planner.plan(tables, silent, less))));
-        configure(new VolumePolicy(2, 2));
-        configure(new VolumePolicy(2, 1));
-        assertInstanceOf(Plan.Proposed.class, Planner.plan(tables, silent, less));
     }
 
     @Test

@@ -5,7 +5,6 @@ import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static io.ashlar.metadata.catalog.Cluster.releaseLease;
-import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -15,7 +14,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
@@ -84,17 +82,6 @@ class PublicationTest extends CatalogFixture {
                 publications(catalog.submit(new Command.UnpublishVolume("db", "", 0)))
                         .rows()
                         .isEmpty());
-    }
-
-    @Test
-    void needsAllServersToSupportPublications() {
-        catalog.ask(new Query.Heartbeat(server(2), 1));
-        assertEquals(ErrorCode.WRONG_VERSION, refusal(publish("a", false)));
-        heartbeat(2, Cluster.ABLE);
-        long volume = view(publish("a", false)).volume().id().value();
-        catalog.ask(new Query.Heartbeat(server(2), 1));
-        Command acquire = acquireLease(new VolumeId(volume), 2);
-        refused(ErrorCode.WRONG_VERSION, acquire);
     }
 
     @Test

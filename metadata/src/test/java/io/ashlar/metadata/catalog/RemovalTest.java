@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
-import static io.ashlar.metadata.catalog.Cluster.answerOf;
 import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
@@ -21,11 +20,8 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.MemoryTables;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,26 +108,6 @@ class RemovalTest extends CatalogFixture {
         catalog.submit(new Command.ReportDevice(server(1), device(1), true));
         String needed = rejected(new Command.RemoveDevice(server(1), device(1))).message();
         assertContains(needed, "db");
-    }
-
-    @Test
-    void writesNoEventThatAPeerWouldHaltAt() {
-        expire(3);
-        GroupState mixed =
-                new GroupState(
-                        List.of("m1@h1:1", "m2@h2:1", "m3@h3:1"),
-                        "m1",
-                        1,
-                        Duration.ofSeconds(2),
-                        new Observed(
-                                Map.of(), Set.of(), Map.of("m1@h1:1", Event.LEVEL, "m2@h2:1", 1)));
-        Command remove = new Command.RemoveServer(server(3));
-        Plan plan = Planner.plan(tables, mixed, remove);
-        String message = ((Answer.Rejected) answerOf(plan)).message();
-        assertTrue(message.endsWith("m2@h2:1, m3@h3:1"), message);
-        // Events that all peers support are still written.
-        assertInstanceOf(
-                Plan.Proposed.class, Planner.plan(tables, mixed, createVolume("db", GIB, 2)));
     }
 
     @Test

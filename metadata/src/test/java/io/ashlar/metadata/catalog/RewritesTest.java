@@ -18,7 +18,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
@@ -380,23 +379,6 @@ class RewritesTest {
                         "",
                         Optional.of(new RewriteProgress.Checkpoint(1, 5))),
                 List.of());
-    }
-
-    private boolean recordsCheckpointWithSilentPeer() {
-        GroupState group =
-                Cluster.group(
-                        Cluster.able(cluster.tables),
-                        Map.of("m1@h:1", Feature.ORIGINAL.peerLevel()));
-        Event event = Cluster.eventOf(Planner.plan(cluster.tables, group, checkpoint(10)));
-        return ((Event.RewriteUpdated) event).progress().checkpoint().isPresent();
-    }
-
-    @Test
-    void aPeerThatIsDownPreventsOnlyTheFirstCheckpoint() {
-        halfway(BACKUP);
-        assertFalse(recordsCheckpointWithSilentPeer());
-        cluster.accepted(checkpoint(9));
-        assertTrue(recordsCheckpointWithSilentPeer());
     }
 
     @Test

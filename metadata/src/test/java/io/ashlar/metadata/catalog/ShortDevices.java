@@ -38,7 +38,6 @@ final class ShortDevices {
     final SpaceRelief task = new SpaceRelief();
     long freeMib;
     ServerLoad load = ServerLoad.NONE;
-    int level = ServerReport.ABILITIES;
     private long seconds;
 
     ShortDevices(ApiCluster cluster) {
@@ -85,7 +84,7 @@ final class ShortDevices {
     private void report(int n) {
         ServerId server = Cluster.server(n);
         ServerReport space = spaceReport(n, (USABLE_MIB - freeMib) * MIB, freeMib * MIB);
-        cluster.heartbeat(n, space.withAbilities(level).withLoad(load));
+        cluster.heartbeat(n, space.withAbilities(ServerReport.ABILITIES).withLoad(load));
         List<MirrorSpace> own =
                 sizes.values().stream()
                         .filter(size ->

@@ -2,11 +2,8 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
-import static io.ashlar.metadata.catalog.Cluster.answerOf;
-import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.eventOf;
-import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 import static io.ashlar.metadata.catalog.Cluster.view;
@@ -22,8 +19,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.catalog.plan.SnapshotPlans;
-import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -182,34 +177,6 @@ class SnapshotsTest extends CatalogFixture {
     }
 
     @Test
-    void needEveryLivingServerToKnowThem() {
-        heartbeat(2, new ServerReport("0.1.0", List.of(), List.of()));
-        refused(ErrorCode.WRONG_VERSION, "'server-2'", plan(1, "db@monday"));
-
-        expire(2);
-        planned(1, "db@monday");
-
-        catalog.submit(register(2, 2)); // a new process, without a heartbeat yet
-        refused(ErrorCode.UNAVAILABLE, plan(2, "db@tuesday"));
-        catalog.ask(new Query.Heartbeat(server(2), 2, ABLE));
-        planned(2, "db@tuesday");
-    }
-
-    @Test
-    void needEveryMetadataPeerToKnowThem() {
-        List<String> peers = List.of("m1@10.0.0.1:7101", "m2@10.0.0.2:7101");
-        GroupState group =
-                Cluster.group(
-                        Cluster.able(tables),
-                        Map.of(peers.getFirst(), Event.LEVEL, peers.getLast(), 2));
-        Plan plan = Planner.plan(tables, group, plan(1, "db@monday"));
-        Answer.Rejected answer = assertInstanceOf(Answer.Rejected.class, answerOf(plan));
-        assertEquals(ErrorCode.WRONG_VERSION, answer.code());
-        assertContains(answer.message(), "m2@10.0.0.2:7101");
-        assertTrue(!answer.message().contains("m1@"), answer.message());
-    }
-
-    @Test
     void onlyTheCoordinatorOfThisEpochTakesOne() {
         SnapshotRow monday = planned(1, "db@monday").getFirst();
         long before = acquire(1, "db");
@@ -259,19 +226,6 @@ class SnapshotsTest extends CatalogFixture {
 
         done(taken(monday, "db", acquire(2, "db")));
         assertEquals(22 * GIB, shown("db").getFirst().sizeBytes());
-    }
-
-    @Test
-    void isGivenUpAfterGrowthIfAMetadataPeerCannotRecordTheSize() {
-        SnapshotRow monday = planned(1, "db@monday").getFirst();
-        catalog.submit(new Command.GrowVolume(monday.volume(), 21 * GIB));
-        Command word = taken(monday, "db", acquire(1, "db"));
-        String peer = "m1@10.0.0.1:7101";
-        GroupState group = Cluster.group(Cluster.able(tables), Map.of(peer, 6));
-
-        Plan plan = Planner.plan(tables, group, word);
-
-        assertInstanceOf(Event.SnapshotGivenUp.class, eventOf(plan));
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerLoad;
@@ -169,13 +168,6 @@ class SpaceOrderTest {
         assertEquals(
                 "device /disk/1 of server 'server-1' has 0B free (space taken by other files on its file system)",
                 usage.classes().getFirst().shortages().getFirst());
-    }
-
-    @Test
-    void aServerThatCannotNameTheCauseCostsNoSnapshot() {
-        mailHasALargeSnapshot();
-        devices.level = Feature.SPACE_ORDER.serverLevel() - 1;
-        assertNothingGoes();
     }
 
     @Test

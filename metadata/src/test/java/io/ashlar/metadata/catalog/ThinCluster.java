@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.view;
@@ -16,7 +17,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.periodic.Balancer;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -34,7 +34,6 @@ import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,15 +78,11 @@ final class ThinCluster extends CatalogFixture {
     /** What each server reports of its work that needs space. */
     final Map<ServerId, SpaceDemand> demands = new HashMap<>();
 
-    /** The servers that run an earlier version. */
-    final Set<ServerId> older = new HashSet<>();
-
     /** The moves that the balancer has started. */
     final List<Command.MoveMirrors> started = new ArrayList<>();
 
     long copiedBytes;
     boolean copying = true;
-    int peerLevel = Event.LEVEL;
     private int sampleSize = Integer.MAX_VALUE;
 
     ThinCluster() {
@@ -193,7 +188,7 @@ final class ThinCluster extends CatalogFixture {
     }
 
     private GroupState group() {
-        return Cluster.group(reports, Map.of("peer", peerLevel));
+        return Cluster.group(reports, Map.of("peer", ClusterVersion.LATEST.level()));
     }
 
     Answer.Balance balance(boolean plan) {
@@ -326,13 +321,10 @@ final class ThinCluster extends CatalogFixture {
             }
         }
         ServerReport report = new ServerReport("", List.of(), spaces);
-        return older.contains(server)
-                ? report.withAbilities(ServerReport.ENCRYPTION)
-                : report.withAbilities(ServerReport.ABILITIES)
-                        .withLoad(
-                                ServerLoad.NONE
-                                        .withMirrors(sizes)
-                                        .withDemand(
-                                                demands.getOrDefault(server, SpaceDemand.NONE)));
+        return report.withAbilities(ServerReport.ABILITIES)
+                .withLoad(
+                        ServerLoad.NONE
+                                .withMirrors(sizes)
+                                .withDemand(demands.getOrDefault(server, SpaceDemand.NONE)));
     }
 }

@@ -21,7 +21,6 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Quota;
@@ -136,8 +135,8 @@ class UndeleteTest {
 
     @Test
     void onlySettingsThatLoseDataWaitForTheUpgrade() {
-        assertEquals(Feature.UNDELETE.peerLevel(), c.plan(period("7d")).level());
-        assertEquals(Feature.EXPLICIT_DELETION.peerLevel(), c.plan(Cluster.NO_UNDELETE).level());
+        assertEquals(14, c.plan(period("7d")).level());
+        assertEquals(17, c.plan(Cluster.NO_UNDELETE).level());
     }
 
     @Test

@@ -4,12 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.crypt.MasterId;
-import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ExtentId;
@@ -21,12 +18,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.Catalog;
-import io.ashlar.metadata.catalog.Cluster;
-import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Observed;
-import io.ashlar.metadata.catalog.Plan;
-import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
@@ -40,21 +31,17 @@ import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -297,30 +284,6 @@ class GoldenTest {
                 assertThrows(
                         StorageException.class, () -> EventCodec.fromBytes(ByteBuffer.wrap(later)));
         assertEquals(ErrorCode.WRONG_VERSION, e.code());
-    }
-
-    /** An earlier version knows volume creation, but not limits or keys, so it must halt. */
-    @Test
-    void whatAnEarlierVersionKnowsInPartItDoesNotRead() {
-        Catalog catalog = Cluster.catalog(3);
-        VolumePolicy plain = new VolumePolicy(3, 1);
-        VolumePolicy limited = new VolumePolicy(3, 1, new VolumeLimits(500, 0, Duration.ZERO));
-        MasterId master = new MasterId("2026", "0123456789abcdef");
-        VolumePolicy encrypted =
-                plain.withKey(Optional.of(new WrappedKey(new UUID(3, 4), master, "c2VhbGVk")));
-        ServerReport report = Cluster.ABLE.withMasterKeys(Set.of(master));
-        Map<ServerId, ServerReport> reports = new HashMap<>();
-        catalog.tables().servers().rows().forEach(server -> reports.put(server.id(), report));
-        GroupState group =
-                new GroupState(
-                        List.of(), "", 0, Duration.ZERO, new Observed(reports, Set.of(), Map.of()));
-        for (VolumePolicy policy : List.of(plain, limited, encrypted)) {
-            Command create = new Command.CreateVolume(new UUID(1, 2), "db", 1 << 30, 0, policy);
-            Plan plan = Planner.plan(catalog.tables(), group, create);
-            Event event = assertInstanceOf(Plan.Proposed.class, plan).event();
-            assertEquals(
-                    !policy.equals(plain), Stamped.proposed(event, 1, false, true).renumbered());
-        }
     }
 
     /** Release 0.3.0 would ignore the new fields of the events that it knows, and then diverge. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.assertRefused;
@@ -18,7 +19,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -182,7 +182,9 @@ class GroupTest {
 
     @Test
     void tellsAClientItsFeatureLevel() {
-        assertEquals(new Answer.Abilities(Event.LEVEL), client.ask(new Query.ShowFeatureLevel()));
+        assertEquals(
+                new Answer.Abilities(ClusterVersion.LATEST.level()),
+                client.ask(new Query.ShowFeatureLevel()));
     }
 
     @Test

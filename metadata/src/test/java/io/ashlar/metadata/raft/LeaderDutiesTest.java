@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.liveServer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -8,7 +9,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.ashlar.metadata.event.Event;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,9 @@ class LeaderDutiesTest {
         String name = PeerNames.knownTo(config).of(List.of(config.self().address())).getFirst();
 
         try (LeaderDuties duties = new LeaderDuties(config, (reason, _) -> fail(reason))) {
-            assertEquals(Map.of(name, Event.LEVEL), duties.group(0).observed().levels());
+            assertEquals(
+                    Map.of(name, ClusterVersion.LATEST.level()),
+                    duties.group(0).observed().levels());
         }
     }
 }

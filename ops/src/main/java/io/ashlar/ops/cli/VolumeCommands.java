@@ -323,7 +323,6 @@ final class VolumeCommands {
         VolumeReport report =
                 VolumeReport.of(view, NbdUris.ask(session))
                         .withBackups(session)
-                        .withEnforcement(session)
                         .withHosts(view, session);
         List<HostPaths> paths = Conditions.ofHosts(session::ask, view);
         Report withPaths =

@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.OverrideRecord;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -51,8 +50,6 @@ import java.util.stream.Collectors;
  * @param strictZones whether the mirrors of an extent must be in distinct zones
  * @param minCopies the number of in-sync mirrors below which writes wait
  * @param publications the nodes that may use the volume; empty if any client may
- * @param readOnlyNotEnforcedBy the live servers that would accept writes from a read-only node;
- *     filled in only for {@code volume show}
  * @param blockSize the logical block size for NVMe hosts, in bytes
  * @param nvme the publications of the volume and its snapshots to NVMe hosts; filled in only for
  *     {@code volume show} and the console
@@ -79,7 +76,6 @@ public record VolumeReport(
         boolean strictZones,
         int minCopies,
         List<Publication> publications,
-        List<String> readOnlyNotEnforcedBy,
         int blockSize,
         List<NvmeReport> nvme,
         Map<String, String> labels,
@@ -122,7 +118,6 @@ public record VolumeReport(
                 Optional.empty(),
                 false,
                 1,
-                List.of(),
                 List.of(),
                 VolumeRow.DEFAULT_BLOCK_BYTES,
                 List.of(),
@@ -251,21 +246,10 @@ public record VolumeReport(
                                         new PublishedName(volume.name(), row.number()).toString(),
                                         row.readOnly()))
                         .toList(),
-                List.of(),
                 volume.blockBytes(),
                 List.of(),
                 volume.labels(),
                 volume.formerNames());
-    }
-
-    /** A copy that names the servers which do not enforce the volume's read-only publications. */
-    public VolumeReport withEnforcement(MetadataClient metadata) {
-        if (publications.stream().noneMatch(Publication::readOnly)) {
-            return this;
-        }
-        Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
-        return copy(report ->
-                report.readOnlyNotEnforcedBy = servers.below(ServerReport.READ_ONLY_PUBLICATIONS));
     }
 
     /** A copy that says how NVMe hosts attach the volume and its snapshots. */
@@ -349,7 +333,6 @@ public record VolumeReport(
                 strictZones,
                 minCopies,
                 publications,
-                report.readOnlyNotEnforcedBy,
                 blockSize,
                 report.nvme,
                 labels,
@@ -361,14 +344,12 @@ public record VolumeReport(
         Optional<String> origin;
         Optional<LastBackup> lastBackup;
         List<BackupSchedule> backupSchedules;
-        List<String> readOnlyNotEnforcedBy;
         List<NvmeReport> nvme;
 
         Draft(VolumeReport report) {
             origin = report.origin;
             lastBackup = report.lastBackup;
             backupSchedules = report.backupSchedules;
-            readOnlyNotEnforcedBy = report.readOnlyNotEnforcedBy;
             nvme = report.nvme;
         }
     }
@@ -517,12 +498,7 @@ public record VolumeReport(
         TextTable table = new TextTable("NODE", "EXPORT", "ACCESS");
         publications.forEach(
                 row -> table.row(row.node, row.export, row.readOnly ? "read-only" : "read-write"));
-        return "\n\npublished to\n"
-                + table
-                + (readOnlyNotEnforcedBy.isEmpty()
-                        ? ""
-                        : "\nwarning: these servers do not enforce read-only access until they are upgraded: "
-                                + String.join(", ", readOnlyNotEnforcedBy));
+        return "\n\npublished to\n" + table;
     }
 
     private String hosts() {

@@ -15,13 +15,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.HostKeyPages;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostKeyStatus;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NvmeConnection;
-import io.ashlar.metadata.model.Problem;
-import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerLoad;
@@ -173,26 +170,5 @@ class HostKeysApiTest {
             api.cluster.accept(new Command.CreateHostKey("nqn." + i, "", "a2V5"));
         }
         assertEquals(count, api.admin.list("/v1/host-keys").size());
-    }
-
-    @Test
-    void aServerThatIgnoresTheKeysIsAProblem() {
-        ServerReport older = ServerReport.NONE.withAbilities(Feature.HOST_KEYS.serverLevel() - 1);
-        ann.send(CREATE).expect(200);
-        assertEquals(List.of(), serversWithoutKeys());
-
-        api.cluster.heartbeat(1, older);
-        api.cluster.heartbeat(2, older); // it has no NVMe port
-        assertEquals(List.of("server-1"), serversWithoutKeys());
-
-        ann.send("DELETE" + KEY).expect(204);
-        assertEquals(List.of(), serversWithoutKeys());
-    }
-
-    private List<String> serversWithoutKeys() {
-        return api.cluster.servers().problems().stream()
-                .filter(problem -> problem.is(ProblemKind.HOST_KEYS_UNREADABLE))
-                .map(Problem::subject)
-                .toList();
     }
 }

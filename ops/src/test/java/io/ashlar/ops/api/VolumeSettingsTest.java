@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import tools.jackson.databind.JsonNode;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Labels;
@@ -14,7 +13,6 @@ import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.testing.FaultyClient;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,20 +68,6 @@ class VolumeSettingsTest {
                 "volume set db --compression zstd --bandwidth 8MiB --burst 1min --delete-protection=false");
         assertEquals(
                 "--mirrors 1 --bandwidth 8388608 --burst 60 --compression zstd", changed("db"));
-    }
-
-    @Test
-    void anOlderLeaderChecksCompressionFirstAndALateRefusalIsUndone() {
-        leader.actAsOlderLeader(Command.ChangeSettings.class);
-        leader.on(Command.IfMatch.class).times(1).refuse(ErrorCode.WRONG_VERSION, "an old server");
-        leader.on(Command.SetLabels.class).refuse(ErrorCode.WRONG_VERSION, "an old server");
-        List<Command> sent = new ArrayList<>();
-        leader.on(Command.ConfigureVolume.class).before(sent::add);
-        for (int commands : List.of(0, 2)) {
-            cli.ashlar(1, "volume set db --compression zstd --iops 500");
-            assertEquals(commands, sent.size());
-            assertEquals("--mirrors 1", changed("db"));
-        }
     }
 
     @Test

@@ -64,7 +64,6 @@ final class FakeServer {
     final Set<String> smallMtuWith = new HashSet<>();
 
     boolean nvme;
-    int level = ServerReport.ABILITIES;
     final Map<HostSubsystem, NvmeConnection> connections = new HashMap<>();
 
     /** Whether it runs a version that reports no device checks. */
@@ -157,7 +156,7 @@ final class FakeServer {
                         space,
                         List.of(),
                         List.of(),
-                        level,
+                        ServerReport.ABILITIES,
                         keys,
                         outdated ? load : load.withDeviceChecks(checks).withProbes(probes(all))));
     }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -22,9 +23,7 @@ import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.periodic.Balancer;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorSpace;
@@ -263,18 +262,17 @@ final class FakeSite implements MetadataClient {
         if (!server.outdated) {
             heard.heard(new Query.ReportClients(server.id, server.nonce, server.clients));
         }
-        if (server.level >= Feature.HOST_PATHS.serverLevel()) {
-            Query.ReportPaths paths =
-                    new Query.ReportPaths(
-                            server.id,
-                            server.nonce,
-                            0,
-                            List.copyOf(server.connections.values()),
-                            List.of(),
-                            true);
-            catalog.ask(paths);
-            heard.heard(paths);
-        }
+
+        Query.ReportPaths paths =
+                new Query.ReportPaths(
+                        server.id,
+                        server.nonce,
+                        0,
+                        List.copyOf(server.connections.values()),
+                        List.of(),
+                        true);
+        catalog.ask(paths);
+        heard.heard(paths);
     }
 
     private List<LocationRow> mirrorsOn(FakeServer server) {
@@ -287,7 +285,9 @@ final class FakeSite implements MetadataClient {
         heard.pollPaths(catalog.tables(), Duration.ofMillis(now).toNanos());
         Map<ServerId, ServerReport> reports = heard.reports(catalog.tables());
         Map<String, Integer> levels =
-                peers.stream().collect(Collectors.toMap(peer -> peer, _ -> Event.LEVEL));
+                peers.stream()
+                        .collect(
+                                Collectors.toMap(peer -> peer, _ -> ClusterVersion.LATEST.level()));
         return new GroupState(
                 peers,
                 "m1",

@@ -8,7 +8,6 @@ import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostKeyStatus;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.KnownPaths;
@@ -218,22 +217,5 @@ class HostRemediesTest extends Remedies {
         passTheGracePeriod();
         connectAll(adviceIn(ashlar("server maintenance exit server-1")));
         assertHealthy();
-    }
-
-    @Test
-    void anEarlierVersionIsUpgradedWithAWarning() {
-        site.server("server-1").level = Feature.HOST_PATHS.serverLevel() - 1;
-        site.start("server-1");
-        assertContains(
-                ashlar("server maintenance enter server-1"),
-                "can be stopped",
-                "earlier version on server-1");
-        assertFalse(ashlar("server maintenance exit server-1").contains("warning"));
-        connect("server-2");
-        assertFalse(ashlar("server maintenance enter server-1").contains("warning"));
-        site.outdated = true;
-        assertContains(
-                ashlar("server maintenance enter server-1"),
-                "earlier version on the metadata leader");
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server.attach;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -11,7 +12,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +129,7 @@ final class LossDismissal {
     private void checkLeader(VolumeView view) {
         if (publication == 0
                 || !(client.ask(new Query.ShowFeatureLevel()) instanceof Answer.Abilities leader)
-                || leader.events() < Feature.LOSSES_BY_PUBLICATION.peerLevel()) {
+                || leader.events() < ClusterVersion.V0_4_0.level()) {
             throw new StorageException(
                     ErrorCode.HELD,
                     "volume '%s' is also published to others, which may have lost writes"

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
@@ -11,15 +10,15 @@ import java.util.List;
 /** Ends the reports of lost writes when no client that can have lost them is left (P5). */
 final class LossReports {
 
+    /** Stored logs were applied without this rule until an event had this level. */
+    private static final int FIRST_LEVEL = 14;
+
     private LossReports() {}
 
-    /**
-     * A new NVMe host that becomes the only writer fences all earlier ones. Peers below the feature
-     * level would apply this differently.
-     */
+    /** A new NVMe host that becomes the only writer fences all earlier ones. */
     static void published(Tables tables, VolumeRow before, Publications next) {
         List<Publication> writers = next.rows().stream().filter(row -> !row.readOnly()).toList();
-        if (tables.tally().level() >= Feature.IDLE_EXTENTS.peerLevel()
+        if (tables.tally().level() >= FIRST_LEVEL
                 && writers.size() == 1
                 && Publications.isHost(writers.getFirst().node())
                 && before.publications().of(writers.getFirst().node()).isEmpty()) {

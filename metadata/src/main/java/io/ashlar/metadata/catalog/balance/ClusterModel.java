@@ -16,7 +16,6 @@ import io.ashlar.metadata.catalog.rules.SpaceRule.Work;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove.Reason;
 import io.ashlar.metadata.model.ServerReport;
@@ -161,18 +160,8 @@ final class ClusterModel {
         return volumes.computeIfAbsent(id, _ -> tables.volumes().require(id));
     }
 
-    /** Whether every metadata peer can apply the start of a move. */
-    private boolean peersSupportMoves() {
-        int level = Feature.BALANCING.peerLevel();
-        return tables.tally().level() >= level || leader.allPeersSupport(level);
-    }
-
     /** Returns why the balancer waits, if it does. */
     Optional<String> pause() {
-        if (!peersSupportMoves()) {
-            return Optional.of(
-                    "a metadata peer runs an earlier version, or has not reported its version");
-        }
         for (ServerRow server : servers.values()) {
             if (server.inMaintenance()) {
                 return Optional.of("server '%s' is in maintenance mode".formatted(server.id()));
@@ -185,10 +174,8 @@ final class ClusterModel {
         }
         for (ServerRow server : servers.values()) {
             ServerReport report = leader.reports().getOrDefault(server.id(), ServerReport.NONE);
-            if (server.state() == ServerState.ALIVE && !Feature.BALANCING.supportedBy(report)) {
-                return Optional.of(
-                        "server '%s' runs an earlier version, or has not reported yet"
-                                .formatted(server.id()));
+            if (server.state() == ServerState.ALIVE && !leader.reports().containsKey(server.id())) {
+                return Optional.of("server '%s' has not reported yet".formatted(server.id()));
             }
             if (server.state() == ServerState.ALIVE && report.load().compressing()) {
                 return Optional.of("server '%s' is compressing data".formatted(server.id()));
@@ -199,9 +186,6 @@ final class ClusterModel {
 
     /** Returns the kinds of moves that may start now. */
     Set<Reason> permitted() {
-        if (!peersSupportMoves()) {
-            return Set.of();
-        }
         if (!tables.cluster().balancerEnabled()) {
             return Set.of(Reason.DRAIN);
         }

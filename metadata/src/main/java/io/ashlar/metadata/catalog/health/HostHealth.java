@@ -5,12 +5,10 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.PathStates;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.KnownPaths;
@@ -18,7 +16,6 @@ import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.PathCondition;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
@@ -90,7 +87,7 @@ public final class HostHealth {
                         .map(HostHealth::missing)
                         .map(Problem::message)
                         .toList(),
-                rule.unchecked());
+                List.of());
     }
 
     private Stream<HostPaths> paths(Stream<HostSubsystem> keys) {
@@ -142,10 +139,7 @@ public final class HostHealth {
                         byHost(lackingPaths()).map(HostHealth::missing),
                         byHost(paths(unauthenticated)).map(HostHealth::unauthenticated),
                         Views.liveServers(tables).stream()
-                                .flatMap(server ->
-                                        unreadableKeys(server)
-                                                .or(() -> ignoredKeys(server))
-                                                .stream()),
+                                .flatMap(server -> unreadableKeys(server).stream()),
                         tables.servers().rows().stream()
                                 .filter(ServerRow::draining)
                                 .flatMap(row -> lastPath(row).stream()))
@@ -206,22 +200,6 @@ public final class HostHealth {
                                 server.name(),
                                 "server '%s' cannot decrypt %s of the NVMe hosts' keys, so those hosts cannot authenticate: copy sealing.key from another machine to its TLS directory"
                                         .formatted(server, count)));
-    }
-
-    /** A server can be added or downgraded after the keys were created. */
-    private Optional<Problem> ignoredKeys(ServerId server) {
-        ServerReport report = leader.reports().get(server);
-        if (report == null
-                || Feature.HOST_KEYS.supportedBy(report)
-                || tables.servers().require(server).nvme().isEmpty()
-                || !HostKeyRule.anyExists(tables)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                ProblemKind.HOST_KEYS_UNREADABLE.of(
-                        server.name(),
-                        "server '%s' runs a version that ignores the keys of NVMe hosts, and may admit anyone who knows a host's NQN: upgrade it, or start it without --nvme"
-                                .formatted(server)));
     }
 
     private static String servers(List<PathCondition> paths) {

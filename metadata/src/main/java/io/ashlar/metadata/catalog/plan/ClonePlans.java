@@ -10,7 +10,6 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -88,7 +87,7 @@ final class ClonePlans {
                                 parent.blockBytes(),
                                 labels),
                         Optional.of(origin));
-        return SettingsPlans.addTo(creation, tables, leader, settings);
+        return SettingsPlans.addTo(creation, settings);
     }
 
     static Decision copied(TablesView tables, Command.OriginCopied c) {
@@ -119,7 +118,6 @@ final class ClonePlans {
         if (volume.origin().isEmpty() || volume.flattening()) {
             return new Answered(new Answer.Done());
         }
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.FLATTENING, "flattening");
         return new Proposed(new Event.FlattenRequested(c.volume()));
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.plan.Decision.Answered;
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
@@ -39,7 +40,7 @@ public final class CommandPlanner {
      * that are down.
      */
     private static void checkFeatureLevel(Event event, TablesView tables, LeaderView leader) {
-        if (event.level() <= tables.tally().level()) {
+        if (event.level() <= Math.max(tables.tally().level(), ClusterVersion.MINIMUM.level())) {
             return;
         }
         List<String> behind = leader.peersBelow(event.level());
@@ -108,7 +109,7 @@ public final class CommandPlanner {
             case Command.RecordTrimmed c -> ClonePlans.trimmed(tables, c);
             case Command.PublishVolume c -> {
                 RewritePlans.checkPublication(tables, c);
-                yield PublicationPlans.publish(tables, leader, c);
+                yield PublicationPlans.publish(tables, c);
             }
             case Command.PublishToHost c -> PublicationPlans.publish(tables, leader, c);
             case Command.PublishOnly c -> PublicationPlans.publish(tables, leader, c);
@@ -122,8 +123,6 @@ public final class CommandPlanner {
             case Command.CreateWithSettings c ->
                     SettingsPlans.addTo(
                             VolumePlans.create(tables, leader, c.creation()),
-                            tables,
-                            leader,
                             SettingsPlans.parse(c.settings()));
             case Command.CreateFromSource c ->
                     SourcePlans.create(

@@ -23,7 +23,6 @@ import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
@@ -102,9 +101,7 @@ final class DrillPlans {
                 || c.bytesByExtent().stream().anyMatch(bytes -> bytes < 0)) {
             throw Refusal.invalid("a drill must state the space that it needs in every extent");
         }
-        // A new leader knows the free space only once every live server has reported.
-        SnapshotPlans.checkServers(
-                tables, leader.reports(), Feature.RESTORE_DRILLS, "restore drills");
+        leader.requireReports(tables);
         Counters next = tables.cluster().next();
         VolumePolicy policy =
                 new VolumePolicy(1, 1)

@@ -14,7 +14,6 @@ import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.ServerReport;
@@ -49,7 +48,6 @@ final class HostKeyPlans {
             throw Refusal.invalid(
                     "at most %s NVMe hosts can have keys".formatted(HostKeyRow.MAX_HOSTS));
         }
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.HOST_KEYS, "host keys");
         List<String> volumes = HostKeyRule.volumes(tables, c.host());
         HostKeyRule.checkMachine(tables, c.host(), volumes);
         // The kernel of a host with volumes may hold controllers, even if no server sees them now.

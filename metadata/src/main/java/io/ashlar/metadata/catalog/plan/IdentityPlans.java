@@ -6,7 +6,6 @@ import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.table.TablesView;
 
 /** Validates the command that gives a volume the identity of another. */
@@ -21,8 +20,6 @@ final class IdentityPlans {
                 .ifPresent(reason -> {
                     throw Refusal.inUse(reason);
                 });
-        SnapshotPlans.checkServers(
-                tables, leader.reports(), Feature.DISK_IDENTITIES, "NVMe UUIDs that a copy keeps");
         return new Decision.Proposed(new Event.IdentityAdopted(c.row()));
     }
 }

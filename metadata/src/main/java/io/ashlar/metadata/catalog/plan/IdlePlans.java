@@ -1,14 +1,11 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.IdleRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
-import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentFlush;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
@@ -20,14 +17,6 @@ final class IdlePlans {
     static Decision record(TablesView tables, LeaderView leader, Command.RecordIdleExtents c) {
         RollbackPlans.checkSize(c.extents(), ExtentFlush.MAX_PER_REPORT);
         ServerPlans.process(tables, c.process().server(), c.process().nonce());
-        if (tables.tally().level() < Feature.IDLE_EXTENTS.peerLevel()) {
-            // The first record rules out a downgrade, so it waits for the end of the upgrade.
-            if (!leader.reports().values().stream().allMatch(Feature.IDLE_EXTENTS::supportedBy)) {
-                throw new Refusal(
-                        ErrorCode.WRONG_VERSION,
-                        "idle extents are recorded only after all servers are upgraded");
-            }
-        }
         List<ExtentFlush> advancing =
                 c.extents().stream().filter(report -> IdleRule.advances(tables, report)).toList();
         return advancing.isEmpty() && IdleRule.isReporter(tables, c.process())

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
@@ -22,7 +23,6 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Counters;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
@@ -60,7 +60,6 @@ final class JobPlans {
         check(c.recurrence());
         drillEvery.ifPresent(DrillPlans::check);
         check(tables, c.task(), volumes);
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         Counters next = tables.cluster().next();
         JobRow job =
                 new JobRow(
@@ -232,7 +231,7 @@ final class JobPlans {
     }
 
     static Decision record(TablesView tables, LeaderView leader, Command.RecordBackup c) {
-        int level = Feature.BACKUPS_BY_STORE.peerLevel();
+        int level = ClusterVersion.V0_4_0.level();
         boolean byStore = tables.tally().level() >= level || leader.peersBelow(level).isEmpty();
         BackupRow backup = c.backup();
         if (c.job() != 0) {

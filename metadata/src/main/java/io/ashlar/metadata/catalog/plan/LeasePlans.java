@@ -16,9 +16,7 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Lease;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
@@ -34,7 +32,7 @@ final class LeasePlans {
 
     static Decision acquire(TablesView tables, LeaderView leader, Command.AcquireLease c) {
         VolumeRow volume = volume(tables, c.volume());
-        checkAbilities(tables, leader, volume, c.holder().server());
+        checkReported(leader, volume, c.holder().server());
         // A delayed request from a dead process must not take the volume from its successor.
         ServerPlans.process(tables, c.holder().server(), c.holder().nonce());
         Lease lease = volume.lease();
@@ -59,15 +57,10 @@ final class LeasePlans {
         return new Proposed(new Event.LeaseGranted(c.volume(), lease.epoch(), c.holder(), basis));
     }
 
-    /**
-     * The code is {@code LOCKED}, on which the server forwards its clients' I/O to another. A
-     * server without encryption does not know that code, so it gets the lease and hands it over
-     * later.
-     */
+    /** The code is {@code LOCKED}, on which the server forwards its clients' I/O to another. */
     private static void checkHealth(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
-        if (Feature.ENCRYPTION.supportedBy(leader.reports().getOrDefault(server, ServerReport.NONE))
-                && LeaseAvoidance.forbids(tables, leader, volume, server)) {
+        if (LeaseAvoidance.forbids(tables, leader, volume, server)) {
             throw new Refusal(
                     ErrorCode.LOCKED,
                     "server '%s' is impaired or cut off, so another server must coordinate volume '%s': see 'ashlar explain'"
@@ -76,80 +69,18 @@ final class LeasePlans {
     }
 
     /**
-     * Refuses a coordinator whose version lacks a feature that the volume uses. Without support for
-     * snapshots, it would resync mirrors without their snapshots. Without support for publications,
-     * it would admit every client. Without support for encryption, it would store plaintext.
-     * Without support for a minimum number of copies, it would acknowledge writes on fewer. Without
-     * support for NVMe, it would not fence a host's abandoned paths.
+     * The leader accepts no report from a server that is too old. Such a coordinator might store
+     * plaintext, admit every client, or acknowledge writes on too few copies.
      */
-    private static void checkAbilities(
-            TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
-        ServerReport report = leader.reports().get(server);
-        boolean published = !volume.publications().rows().isEmpty();
-        boolean encrypted = volume.policy().key().isPresent();
-        if (report == null && (volume.origin().isPresent() || published || encrypted)) {
-            throw Refusal.unavailable(
-                    "volume '%s' is %s, and server '%s' has not yet reported whether it supports that: try again in a moment"
-                            .formatted(
-                                    volume.name(),
-                                    encrypted ? "encrypted" : published ? "published" : "a clone",
-                                    server));
-        }
-        if (volume.policy().givenMinCopies() > 1) {
-            checkMinCopies(volume, server, Optional.ofNullable(report));
-        }
-        if (report != null && !Feature.ENCRYPTION.supportedBy(report) && encrypted) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "volume '%s' is encrypted, and server '%s' runs a version without encryption: upgrade it"
-                            .formatted(volume.name(), server));
-        }
-        if (report != null
-                && !Feature.SNAPSHOTS.supportedBy(report)
+    private static void checkReported(LeaderView leader, VolumeRow volume, ServerId server) {
+        if (!leader.reports().containsKey(server)
                 && (volume.origin().isPresent()
-                        || !Views.snapshots(tables, volume.id()).isEmpty())) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "volume '%s' has snapshots or is a clone, and server '%s' runs a version without support for snapshots: upgrade it on that server"
-                            .formatted(volume.name(), server));
-        }
-        if (report != null && !Feature.EXTERNAL_SOURCES.supportedBy(report) && volume.hasSource()) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "volume '%s' reads from a backup or an NBD export, and server '%s' runs a version that cannot: upgrade it"
-                            .formatted(volume.name(), server));
-        }
-        if (report != null && !Feature.PUBLICATIONS.supportedBy(report) && published) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "volume '%s' is published to nodes, and server '%s' runs a version that does not restrict access to them: upgrade it"
-                            .formatted(volume.name(), server));
-        }
-        if (report != null
-                && !Feature.NVME.supportedBy(report)
-                && !volume.publications().hosts().isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "volume '%s' is published to NVMe hosts, and server '%s' runs a version without NVMe: upgrade it"
-                            .formatted(volume.name(), server));
-        }
-    }
-
-    private static void checkMinCopies(
-            VolumeRow volume, ServerId server, Optional<ServerReport> report) {
-        String rule =
-                "volume '%s' requires %s copies of each write"
-                        .formatted(volume.name(), volume.policy().minCopies());
-        if (report.isEmpty()) {
+                        || !volume.publications().rows().isEmpty()
+                        || volume.policy().key().isPresent()
+                        || volume.policy().givenMinCopies() > 1)) {
             throw Refusal.unavailable(
-                    "%s, and server '%s' has not yet reported whether it supports that: try again in a moment"
-                            .formatted(rule, server));
-        }
-        if (!Feature.MIRROR_RULES.supportedBy(report.get())) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "%s, and server '%s' runs a version that does not enforce that: upgrade it"
-                            .formatted(rule, server));
+                    "server '%s' has not yet reported to the metadata leader, so it cannot coordinate volume '%s': try again in a moment"
+                            .formatted(server, volume.name()));
         }
     }
 

@@ -112,7 +112,6 @@ final class MaintenancePlans {
             ServerReport report = leader.reports().get(other.id());
             if (other.inService()
                     && report != null
-                    && report.abilities() >= own.abilities()
                     && !LeaseAvoidance.isAvoided(leader, other.id())
                     && own.unreached().stream().noneMatch(u -> u.server().equals(other.id()))
                     && KeyHolders.canServe(leader.reports(), volume, other.id())) {

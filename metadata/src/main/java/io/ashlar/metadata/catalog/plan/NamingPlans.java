@@ -14,7 +14,6 @@ import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -73,8 +72,6 @@ final class NamingPlans {
         } else {
             checkMayKeepName(volume, c.newName());
         }
-        // An older server would not find the volume by a former name.
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.RENAMING, "renaming");
         return new Proposed(new Event.VolumeRenamed(volume.id(), c.name(), c.newName(), c.force()));
     }
 
@@ -118,7 +115,7 @@ final class NamingPlans {
         VolumeRow volume = Views.named(tables, c.volume());
         Map<String, String> next =
                 CompressionRule.stored(volume.labels(), checkedLabels(volume.labels(), c));
-        checkCompression(tables, leader, c.set(), volume.policy());
+        checkCompression(c.set(), volume.policy());
         if (CompressionRule.compresses(volume)
                 && VolumeCompression.of(next) == VolumeCompression.OFF
                 && tables.rewrites().get(volume.id()).isPresent()) {
@@ -177,23 +174,17 @@ final class NamingPlans {
     }
 
     /** Checks the setting for compression, if these labels have one. */
-    static void checkCompression(
-            TablesView tables, LeaderView leader, Map<String, String> labels, VolumePolicy policy) {
+    static void checkCompression(Map<String, String> labels, VolumePolicy policy) {
         VolumeCompression wanted = VolumeCompression.of(labels);
         if (!labels.getOrDefault(VolumeCompression.LABEL, wanted.toString())
                 .equals(wanted.toString())) {
             throw Refusal.invalid(
                     "the label '" + VolumeCompression.LABEL + "' must be zstd or off");
         }
-        if (wanted == VolumeCompression.OFF) {
-            return;
-        }
-        if (policy.key().isPresent()) {
+        if (wanted != VolumeCompression.OFF && policy.key().isPresent()) {
             throw Refusal.invalid(
                     "an encrypted volume cannot be compressed, because devices store only its ciphertext: to have both, put the devices on dm-crypt");
         }
-
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.COMPRESSION, "compression");
     }
 
     private static void checkLimits(Map<String, String> labels) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -18,7 +19,6 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -69,9 +69,6 @@ final class PolicyPlans {
                     row.policy().key().orElseThrow(),
                     next.key().orElseThrow());
         }
-        if (next.hasMirrorRules() && !next.sameMirrorRules(row.policy())) {
-            checkServersSupportRules(tables, leader);
-        }
         boolean stricter =
                 (next.strictZones() && !row.policy().strictZones())
                         || (next.deviceClass().isPresent()
@@ -100,7 +97,7 @@ final class PolicyPlans {
     }
 
     private static void checkPeersCanDefer(TablesView tables, LeaderView leader, VolumeRow row) {
-        int level = Feature.DEFERRED_MIN_COPIES.peerLevel();
+        int level = ClusterVersion.V0_4_0.level();
         List<String> behind = leader.peersBelow(level);
         if (tables.tally().level() < level && !behind.isEmpty()) {
             throw new Refusal(
@@ -124,7 +121,7 @@ final class PolicyPlans {
         if (!(change instanceof Event.VolumeConfigured e)
                 || !e.next().allowsSingleCopy()
                 || 2 * behind.size() >= leader.peers().size()
-                || !behind.equals(leader.peersBelow(Feature.ORIGINAL.peerLevel() + 1))) {
+                || !behind.equals(leader.peersBelow(2))) {
             return false;
         }
         Set<DeviceId> missing = new Availability(tables, leader).missing();
@@ -153,14 +150,5 @@ final class PolicyPlans {
                                 .server());
             }
         }
-    }
-
-    /** Refuses a device class, strict zones or a minimum of copies while a live server is older. */
-    static void checkServersSupportRules(TablesView tables, LeaderView leader) {
-        SnapshotPlans.checkServers(
-                tables,
-                leader.reports(),
-                Feature.MIRROR_RULES,
-                "device classes, strict zones and a minimum number of copies");
     }
 }

@@ -14,7 +14,6 @@ import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
@@ -96,8 +95,8 @@ final class PublicationPlans {
 
     private PublicationPlans() {}
 
-    static Decision publish(TablesView tables, LeaderView leader, Command.PublishVolume c) {
-        return publish(tables, leader, Target.named(tables, c.volume()), c);
+    static Decision publish(TablesView tables, Command.PublishVolume c) {
+        return publish(tables, Target.named(tables, c.volume()), c);
     }
 
     static Decision publish(TablesView tables, LeaderView leader, Command.PublishToHost c) {
@@ -114,12 +113,11 @@ final class PublicationPlans {
         Target target = Target.named(tables, plain.volume()).keepingOnly(plain.node());
         return c.setsAuthentication()
                 ? publish(tables, leader, target, plain, c.requireAuthentication())
-                : publish(tables, leader, target, plain);
+                : publish(tables, target, plain);
     }
 
-    private static Decision publish(
-            TablesView tables, LeaderView leader, Target target, Command.PublishVolume c) {
-        return added(tables, leader, target, c)
+    private static Decision publish(TablesView tables, Target target, Command.PublishVolume c) {
+        return added(tables, target, c)
                 .map(target::changedTo)
                 .orElseGet(() -> target.withoutAddition(tables));
     }
@@ -136,16 +134,12 @@ final class PublicationPlans {
                             .formatted(plain.node()));
         }
         Publications now = target.publications();
-        Optional<Publications> added = added(tables, leader, target, plain);
+        Optional<Publications> added = added(tables, target, plain);
         if (RequiredAuthentication.of(now, plain.node()) == required) {
             return added.map(target::changedTo).orElseGet(() -> target.withoutAddition(tables));
         }
         if (required) {
-            SnapshotPlans.checkServers(
-                    tables,
-                    leader.reports(),
-                    Feature.REQUIRED_AUTHENTICATION,
-                    "publications that require authentication");
+            leader.requireReports(tables);
             checkPaths(tables, leader, target, plain.node());
         }
         return target.changedTo(
@@ -183,7 +177,7 @@ final class PublicationPlans {
 
     /** Returns the list with the new publication, or empty if that exists already. */
     private static Optional<Publications> added(
-            TablesView tables, LeaderView leader, Target target, Command.PublishVolume c) {
+            TablesView tables, Target target, Command.PublishVolume c) {
         checkNode(c.node());
         target.snapshot().ifPresent(row -> checkSnapshot(target, row, c.node()));
         boolean readOnly = c.readOnly() || target.snapshot().isPresent();
@@ -197,18 +191,10 @@ final class PublicationPlans {
         checkOthers(target, shared);
         if (Publications.isHost(c.node())) {
             HostKeyRule.checkMachine(tables, c.node(), List.of(target.volume().name()));
-            checkNvme(tables, leader);
-        } else {
-            SnapshotPlans.checkServers(
-                    tables, leader.reports(), Feature.PUBLICATIONS, "publications");
+            checkNvme(tables);
         }
         long rewriteChanges = tables.rewriteChanges().get(target.volume().id()).orElse(0L);
         if (NumberedSubsystems.isNeeded(now, rewriteChanges, c.node(), readOnly)) {
-            SnapshotPlans.checkServers(
-                    tables,
-                    leader.reports(),
-                    Feature.NUMBERED_SUBSYSTEMS,
-                    "a fence against the NVMe writes of ended publications");
             return Optional.of(NumberedSubsystems.with(now, c.node(), shared));
         }
         return Optional.of(now.with(c.node(), readOnly, shared));
@@ -271,9 +257,7 @@ final class PublicationPlans {
         }
     }
 
-    /** Any server may become the coordinator, which must fence the host's abandoned paths. */
-    private static void checkNvme(TablesView tables, LeaderView leader) {
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.NVME, "NVMe");
+    private static void checkNvme(TablesView tables) {
         if (tables.servers().rows().stream().allMatch(row -> row.nvme().isEmpty())) {
             throw Refusal.conflict(
                     "no server listens for NVMe: start the servers with --nvme HOST");

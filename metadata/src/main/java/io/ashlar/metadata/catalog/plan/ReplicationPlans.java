@@ -10,7 +10,6 @@ import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
@@ -73,7 +72,6 @@ final class ReplicationPlans {
                     "a cluster has at most %s replication groups, and a new group at most %s extents"
                             .formatted(ReplicationRow.MAX_GROUPS, VolumePlans.MAX_EXTENTS));
         }
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.REPLICATION, "replication");
         return proposed(
                 tables,
                 Optional.empty(),
@@ -145,8 +143,7 @@ final class ReplicationPlans {
                     next.runner());
         }
         if (writes(next) && !writes(row.state()) && !next.reverts()) {
-            SnapshotPlans.checkServers(
-                    tables, leader.reports(), Feature.REPLICATION, "replication");
+            leader.requireReports(tables);
             Optional<String> shortage = SpaceRule.shortage(tables, leader, next.reserved());
             if (shortage.isPresent()) {
                 return PointSpacePlans.makeRoom(
@@ -164,11 +161,7 @@ final class ReplicationPlans {
             status = status.syncedAt(next.newest().map(ReplicationPoint::atMillis).orElse(0L));
         }
         status = status.failed(Utf8.oneLine(status.failure(), MAX_FAILURE), status.unreachable());
-        // Until all peers are upgraded, a planned promotion deletes the points.
-        int level = Feature.REPLICATED_SETTINGS.peerLevel();
-        if (next.role() == GroupRole.PRIMARY
-                && !row.state().points().isEmpty()
-                && (tables.tally().level() >= level || leader.peersBelow(level).isEmpty())) {
+        if (next.role() == GroupRole.PRIMARY && !row.state().points().isEmpty()) {
             return revised(tables, row, row.next(row.settings(), next, status));
         }
         return changed(tables, row, retained(tables, row, next, row.settings().keep()), status);

@@ -14,7 +14,6 @@ import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeletedVolume;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
@@ -47,7 +46,7 @@ final class RewritePlans {
             return new Answered(new Answer.Rewrites(List.of(before.orElseThrow()), false, now));
         }
         if (before.isEmpty()) {
-            checkFirst(tables, leader, volume, wanted);
+            checkFirst(tables, volume, wanted);
         } else if (!c.force()) {
             checkInterrupted(volume, before.get(), now);
         }
@@ -64,8 +63,7 @@ final class RewritePlans {
                         c.publicationChanges()));
     }
 
-    private static void checkFirst(
-            TablesView tables, LeaderView leader, VolumeRow volume, RewriteRow wanted) {
+    private static void checkFirst(TablesView tables, VolumeRow volume, RewriteRow wanted) {
         ReplicationRule.fenced(tables, volume.id())
                 .ifPresent(reason -> {
                     throw Refusal.inUse(reason);
@@ -88,7 +86,6 @@ final class RewritePlans {
                     "%s rewrites have not ended, which is the maximum: see 'ashlar rewrite list'"
                             .formatted(MAX_REWRITES));
         }
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.PUBLICATIONS, "publications");
     }
 
     private static void checkInterrupted(VolumeRow volume, RewriteRow row, long now) {
@@ -134,11 +131,7 @@ final class RewritePlans {
 
     static Decision update(TablesView tables, LeaderView leader, Command.UpdateRewrite c) {
         RewriteRow row = current(tables, c.volume(), c.attempt());
-        int level = Feature.REWRITE_CHECKPOINTS.peerLevel();
-        RewriteProgress next =
-                tables.tally().level() >= level || leader.peersBelow(level).isEmpty()
-                        ? c.progress()
-                        : c.progress().withoutCheckpoint();
+        RewriteProgress next = c.progress();
         if (next.version() <= row.progress().version()) {
             return DONE; // repeated, or overtaken by a later report
         }
@@ -161,8 +154,7 @@ final class RewritePlans {
                     throw new Refusal(why);
                 });
         if (!c.required().isEmpty()) {
-            // A new leader knows the free space only once every live server has reported.
-            SnapshotPlans.checkServers(tables, leader.reports(), Feature.REWRITES, "rewrites");
+            leader.requireReports(tables);
             SpaceRule.shortage(tables, leader, volume, c.required())
                     .ifPresent(reason -> {
                         throw new Refusal(

@@ -15,7 +15,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -95,7 +94,6 @@ final class SchedulePlans {
         check(new Recurrence(c.every(), c.atSeconds()));
         Optional<ScheduleRow> before = sameVolumes(tables, c, volumes);
         checkKeep(tables, c, volumes);
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         ScheduleRow row =
                 new ScheduleRow(
                         before.map(ScheduleRow::id).orElse(tables.cluster().next().nextVolume()),

@@ -11,7 +11,6 @@ import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DrillVolume;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorRow;
@@ -57,7 +56,6 @@ final class SelectorPlans {
             throw Refusal.invalid(
                     "a cluster has at most %s selectors".formatted(SelectorRow.MAX_SELECTORS));
         }
-        SnapshotPlans.checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         return new Decision.Proposed(new Event.SelectorSet(c.labels(), c.settings()));
     }
 

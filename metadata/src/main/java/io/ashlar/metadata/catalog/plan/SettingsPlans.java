@@ -43,7 +43,7 @@ final class SettingsPlans {
                 PolicyPlans.configure(
                         tables, leader, new Command.ConfigureVolume(id, volume.policy(), policy));
         Map<String, String> before = SettingsRule.stored(tables, id);
-        Map<String, String> next = stored(tables, leader, VolumeSettings.parse(before), given);
+        Map<String, String> next = stored(VolumeSettings.parse(before), given);
         if (configured instanceof Answered
                 && labels.equals(volume.labels())
                 && next.equals(before)) {
@@ -62,30 +62,21 @@ final class SettingsPlans {
     }
 
     /** Adds a row of settings to the creation of a volume, if it needs one. */
-    static Decision addTo(
-            Decision creation, TablesView tables, LeaderView leader, VolumeSettings settings) {
+    static Decision addTo(Decision creation, VolumeSettings settings) {
         if (!(creation instanceof Proposed(Event.VolumeCreated created))) {
             return creation;
         }
-        Map<String, String> stored = stored(tables, leader, VolumeSettings.NONE, settings);
+        Map<String, String> stored = stored(VolumeSettings.NONE, settings);
         return stored.isEmpty()
                 ? creation
                 : new Proposed(new Event.CreatedWithSettings(created, stored));
     }
 
-    private static Map<String, String> stored(
-            TablesView tables, LeaderView leader, VolumeSettings before, VolumeSettings given) {
-        VolumeSettings next =
-                before.with(given)
-                        .in(VolumeSetting.Storage.TABLE)
-                        .differingFrom(VolumeSettings.DEFAULTS);
-        for (VolumeSetting setting : next.differingFrom(before).values().keySet()) {
-            if (setting.feature().serverLevel() > 0) {
-                SnapshotPlans.checkServers(
-                        tables, leader.reports(), setting.feature(), setting.option());
-            }
-        }
-        return next.toText();
+    private static Map<String, String> stored(VolumeSettings before, VolumeSettings given) {
+        return before.with(given)
+                .in(VolumeSetting.Storage.TABLE)
+                .differingFrom(VolumeSettings.DEFAULTS)
+                .toText();
     }
 
     /** Refuses a setting of a later version, instead of ignoring it. */

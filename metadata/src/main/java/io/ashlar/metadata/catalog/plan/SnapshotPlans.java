@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -16,15 +15,12 @@ import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentCut;
-import io.ashlar.metadata.model.Feature;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -94,7 +90,6 @@ public final class SnapshotPlans {
                                     List.of())
                             .withOrigin(volume.origin()));
         }
-        checkServers(tables, leader.reports(), Feature.SNAPSHOTS, "snapshots");
         return together && rows.size() > 1 ? grouped(rows) : rows;
     }
 
@@ -160,34 +155,6 @@ public final class SnapshotPlans {
         }
     }
 
-    /**
-     * Requires every live server to support a feature. Any server may later store a mirror of the
-     * volume, and one without the feature would lose the data that it does not understand.
-     */
-    static void checkServers(
-            TablesView tables, Map<ServerId, ServerReport> reports, Feature feature, String what) {
-        List<ServerId> alive = Views.liveServers(tables);
-        for (ServerId server : alive) {
-            ServerReport report = reports.get(server);
-            if (report == null) {
-                throw Refusal.unavailable(
-                        "server '%s' has not yet reported whether it supports %s: try again in a moment"
-                                .formatted(server, what));
-            }
-            if (!feature.supportedBy(report)) {
-                throw new Refusal(
-                        ErrorCode.WRONG_VERSION,
-                        "server '%s' runs a version without %s%s: upgrade it first"
-                                .formatted(
-                                        server,
-                                        what,
-                                        report.version().isEmpty()
-                                                ? ""
-                                                : " (" + report.version() + ")"));
-            }
-        }
-    }
-
     static Decision taken(TablesView tables, LeaderView leader, Command.SnapshotTaken c) {
         SnapshotRow row =
                 Views.snapshot(tables, c.volume(), c.snapshot())
@@ -210,7 +177,7 @@ public final class SnapshotPlans {
                             .formatted(volume.name(), row.name()));
         }
         if (volume.sizeBytes() != row.sizeBytes()) {
-            return takenAfterGrowth(tables, leader, volume, row, c);
+            return takenAfterGrowth(volume, row, c);
         }
         return new Proposed(
                 new Event.SnapshotTaken(c.volume(), c.snapshot(), c.epoch(), c.cuts(), 0));
@@ -223,11 +190,7 @@ public final class SnapshotPlans {
      * blocks would include those writes either.
      */
     private static Decision takenAfterGrowth(
-            TablesView tables,
-            LeaderView leader,
-            VolumeRow volume,
-            SnapshotRow row,
-            Command.SnapshotTaken c) {
+            VolumeRow volume, SnapshotRow row, Command.SnapshotTaken c) {
         // If the volume changed during this epoch, the tables do not show which size its
         // coordinator is using. The epoch is about to end anyway, so the next epoch takes the
         // snapshot.
@@ -236,17 +199,9 @@ public final class SnapshotPlans {
                     "volume '%s' has grown since snapshot '%s' was planned, and epoch %s may not have the new size"
                             .formatted(volume.name(), row.name(), c.epoch()));
         }
-        Event taken =
-                new Event.SnapshotTaken(
-                        c.volume(), c.snapshot(), c.epoch(), c.cuts(), volume.sizeBytes());
-        if (tables.tally().level() >= taken.level() || leader.allPeersSupport(taken.level())) {
-            return new Proposed(taken);
-        }
         return new Proposed(
-                new Event.SnapshotGivenUp(
-                        c.volume(),
-                        c.snapshot(),
-                        "the volume grew while the snapshot was pending, which some metadata peers may be too old to handle; create the snapshot again"));
+                new Event.SnapshotTaken(
+                        c.volume(), c.snapshot(), c.epoch(), c.cuts(), volume.sizeBytes()));
     }
 
     /**

@@ -15,7 +15,6 @@ import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
@@ -59,11 +58,7 @@ final class SourcePlans {
             throw Refusal.invalid("the source does not fit the volume that is to be created");
         }
         check(c.progress());
-        SnapshotPlans.checkServers(
-                tables,
-                leader.reports(),
-                Feature.EXTERNAL_SOURCES,
-                "instant restores and live imports");
+        leader.requireReports(tables);
         if (tables.runners().rows().isEmpty()) {
             throw Refusal.conflict(
                     "no runner is registered, so nothing could read the source: start 'ashlar runner'");

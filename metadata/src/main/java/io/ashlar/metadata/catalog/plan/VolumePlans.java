@@ -19,7 +19,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DrillVolume;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -70,14 +69,10 @@ final class VolumePlans {
         checkName("volume", c.name());
         checkUnused(tables, c.name());
         NamingPlans.checkLabels(c.labels());
-        NamingPlans.checkCompression(tables, leader, c.labels(), c.policy());
+        NamingPlans.checkCompression(c.labels(), c.policy());
         if (c.policy().key().isPresent()) {
-            SnapshotPlans.checkServers(
-                    tables, leader.reports(), Feature.ENCRYPTION, "encrypted volumes");
+            leader.requireReports(tables);
             KeyHolders.checkAnyServerHas(tables, leader.reports(), c.policy().key().get());
-        }
-        if (c.policy().hasMirrorRules()) {
-            PolicyPlans.checkServersSupportRules(tables, leader);
         }
         long extentBytes = extentBytes(c);
         if (!VolumeRow.isBlockSize(c.blockBytes())) {

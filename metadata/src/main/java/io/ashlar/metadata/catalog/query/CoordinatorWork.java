@@ -15,7 +15,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.CoordinatorChoice;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -109,7 +108,7 @@ public final class CoordinatorWork {
         }
         boolean requested =
                 snapshotting.contains(volume.id()) || FlattenRule.mustCopy(tables, volume);
-        boolean trim = volume.needsTrim() && canTrim(tables, leader);
+        boolean trim = volume.needsTrim();
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().require(id);
             // An out-of-sync mirror counts as work only if it is reachable. Otherwise the volume
@@ -165,13 +164,6 @@ public final class CoordinatorWork {
                             tables.servers().rows().stream().filter(able).toList());
         }
         return new CoordinatorChoice(volume.id(), Optional.empty(), Set.of()).best(candidates);
-    }
-
-    /** Whether any server would trim a deleted volume, and the metadata peers can record that. */
-    private static boolean canTrim(TablesView tables, LeaderView leader) {
-        return (tables.tally().level() >= Feature.FLATTENING.peerLevel()
-                        || leader.peersBelow(Feature.FLATTENING.peerLevel()).isEmpty())
-                && leader.reports().values().stream().allMatch(Feature.FLATTENING::supportedBy);
     }
 
     /** A retiring mirror is resynced only while too few other mirrors are in sync. */

@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ClusterSettings;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -40,9 +39,9 @@ public final class CopyBudgetRule {
                 : idle;
     }
 
-    /** A server that has not reported yet, or whose release does not report it, may be copying. */
+    /** A server that has not reported yet may be copying. */
     private static boolean mayBeCopying(Map<ServerId, ServerReport> reports, ServerId server) {
-        ServerReport report = reports.getOrDefault(server, ServerReport.NONE);
-        return !Feature.BALANCING.supportedBy(report) || report.load().copying();
+        ServerReport report = reports.get(server);
+        return report == null || report.load().copying();
     }
 }

@@ -2,12 +2,10 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NvmeConnection;
 import io.ashlar.metadata.model.PathCondition;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -32,7 +30,6 @@ public final class LastPathRule {
     private static final int MAX_NAMED = 3;
 
     private final TablesView tables;
-    private final LeaderView leader;
     private final ServerRow server;
     private final PathStates states;
 
@@ -41,7 +38,6 @@ public final class LastPathRule {
 
     public LastPathRule(TablesView tables, LeaderView leader, ServerRow server) {
         this.tables = tables;
-        this.leader = leader;
         this.server = server;
         this.states = new PathStates(tables, leader);
         tables.servers().rows().stream()
@@ -82,9 +78,7 @@ public final class LastPathRule {
 
     /** Returns the other servers whose first report is due. */
     private List<ServerId> awaitedOthers() {
-        return states.unreported().stream()
-                .filter(id -> !id.equals(server.id()) && !neverReports(id))
-                .toList();
+        return states.unreported().stream().filter(id -> !id.equals(server.id())).toList();
     }
 
     private void refuse(ErrorCode code, String action, Optional<String> reason) {
@@ -169,16 +163,11 @@ public final class LastPathRule {
         return servers;
     }
 
-    private boolean neverReports(ServerId id) {
-        ServerReport report = leader.reports().get(id);
-        return report != null && !Feature.HOST_PATHS.supportedBy(report);
-    }
-
     private Optional<String> pending() {
-        return unknownOn(undecidedBy().stream().filter(id -> !neverReports(id)).toList());
+        return unknownOn(undecidedBy());
     }
 
-    private static Optional<String> unknownOn(List<ServerId> awaited) {
+    private static Optional<String> unknownOn(Collection<ServerId> awaited) {
         return awaited.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -188,14 +177,7 @@ public final class LastPathRule {
 
     /** Whether the server may have hosts, and its report is due. */
     public boolean awaitsReport() {
-        return states.unreported().contains(server.id())
-                && !neverReports(server.id())
-                && !tables.published().rows().isEmpty();
-    }
-
-    /** Returns the servers of an earlier version that keep this rule from protecting every host. */
-    public List<ServerId> unchecked() {
-        return undecidedBy().stream().filter(this::neverReports).toList();
+        return states.unreported().contains(server.id()) && !tables.published().rows().isEmpty();
     }
 
     private Optional<String> describe(String verb, List<HostPaths> hosts) {

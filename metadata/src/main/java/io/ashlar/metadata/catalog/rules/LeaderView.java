@@ -1,10 +1,10 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.metadata.table.TablesView;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Avoided;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
@@ -46,16 +46,23 @@ public record LeaderView(
                         .collect(Collectors.toSet()));
     }
 
-    /** Returns the metadata peers that have not reported at least this feature level. */
-    public List<String> peersBelow(int level) {
-        return peers.stream()
-                .filter(peer -> levels.getOrDefault(peer, Feature.ORIGINAL.peerLevel()) < level)
-                .toList();
+    /**
+     * Refuses a command until every live server has reported to this leader, which knows the free
+     * space, the keys and the NVMe paths only then.
+     */
+    public void requireReports(TablesView tables) {
+        for (ServerId server : Views.liveServers(tables)) {
+            if (!reports.containsKey(server)) {
+                throw Refusal.unavailable(
+                        "server '%s' has not yet reported to the metadata leader: try again in a moment"
+                                .formatted(server));
+            }
+        }
     }
 
-    /** Returns whether there are metadata peers, and all support this feature level. */
-    public boolean allPeersSupport(int level) {
-        return !peers.isEmpty() && peersBelow(level).isEmpty();
+    /** Returns the metadata peers that have not reported at least this feature level. */
+    public List<String> peersBelow(int level) {
+        return peers.stream().filter(peer -> levels.getOrDefault(peer, 0) < level).toList();
     }
 
     /**

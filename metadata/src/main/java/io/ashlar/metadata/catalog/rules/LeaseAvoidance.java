@@ -41,7 +41,6 @@ public final class LeaseAvoidance {
         }
         MirrorStates states = new MirrorStates(tables, leader);
         int needed = canForward(leader, server) ? 1 : 2;
-        int level = leader.reports().getOrDefault(server, ServerReport.NONE).abilities();
         return volume ->
                 volume.extents().stream()
                         .map(id -> tables.extents().require(id))
@@ -53,7 +52,7 @@ public final class LeaseAvoidance {
                                                         .filter(mirror ->
                                                                 canCoordinate(
                                                                         tables, leader, volume,
-                                                                        mirror, level)))
+                                                                        mirror)))
                                         >= needed);
     }
 
@@ -77,11 +76,9 @@ public final class LeaseAvoidance {
     }
 
     private static boolean canCoordinate(
-            TablesView tables, LeaderView leader, VolumeRow volume, MirrorId mirror, int level) {
+            TablesView tables, LeaderView leader, VolumeRow volume, MirrorId mirror) {
         ServerId server = Views.serverOf(tables, mirror);
-        ServerReport report = leader.reports().get(server);
-        return report != null
-                && report.abilities() >= level
+        return leader.reports().containsKey(server)
                 && !isAvoided(leader, server)
                 && tables.servers().require(server).inService()
                 && KeyHolders.canServe(leader.reports(), volume, server);

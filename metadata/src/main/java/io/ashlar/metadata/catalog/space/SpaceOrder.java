@@ -12,7 +12,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillRow;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.SpaceDemand;
@@ -201,8 +200,7 @@ public final class SpaceOrder {
 
     /**
      * Returns the devices that the cluster's own data has nearly filled, and that neither
-     * compression nor a move is about to relieve. A server of an earlier release does not say who
-     * filled a device.
+     * compression nor a move is about to relieve.
      *
      * @param overdue tests for the devices that have been nearly full for {@link #MOVE_TIMEOUT}
      */
@@ -210,7 +208,6 @@ public final class SpaceOrder {
         List<DeviceRoom> found = new ArrayList<>(devices);
         found.removeIf(device ->
                 !device.isNearlyFull()
-                        || !Feature.SPACE_ORDER.supportedBy(device.report())
                         || device.isFileSystemFull()
                         || device.report().load().compressing());
         if (!found.isEmpty()) {

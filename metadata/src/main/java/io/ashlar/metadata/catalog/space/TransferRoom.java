@@ -12,7 +12,6 @@ import io.ashlar.metadata.catalog.rules.SpaceAccounts;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.model.DeviceMirror;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
@@ -65,9 +64,7 @@ public final class TransferRoom {
 
     /** Returns the first group's part of the deletions that free these bytes. */
     private Optional<Command.DropPoints> freeing(DeviceRoom device, long bytes) {
-        if (!Feature.SPACE_ORDER.supportedBy(device.report())
-                || device.isFileSystemFull()
-                || device.report().load().compressing()) {
+        if (device.isFileSystemFull() || device.report().load().compressing()) {
             return Optional.empty();
         }
         List<Expendable.Point> points =

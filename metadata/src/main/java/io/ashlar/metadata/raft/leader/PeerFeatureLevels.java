@@ -1,8 +1,8 @@
 package io.ashlar.metadata.raft.leader;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Feature;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,10 @@ public final class PeerFeatureLevels {
     private record LastReport(int level, long at, boolean answered) {
 
         boolean isStale(long now) {
-            return now - at > (level < Event.LEVEL || !answered ? RETRY_NANOS : REFRESH_NANOS);
+            return now - at
+                    > (level < ClusterVersion.LATEST.level() || !answered
+                            ? RETRY_NANOS
+                            : REFRESH_NANOS);
         }
     }
 
@@ -83,8 +86,6 @@ public final class PeerFeatureLevels {
      * versions support.
      */
     public synchronized int of(HostPort member) {
-        return Optional.ofNullable(reports.get(member))
-                .map(LastReport::level)
-                .orElse(Feature.ORIGINAL.peerLevel());
+        return Optional.ofNullable(reports.get(member)).map(LastReport::level).orElse(1);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft.machine;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.Version;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.AbridgedViews;
@@ -21,7 +22,6 @@ import io.ashlar.metadata.codec.MarkCodec;
 import io.ashlar.metadata.codec.PeerVersionCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.raft.storage.CheckpointStorage;
 import io.ashlar.metadata.raft.storage.Disk;
@@ -350,7 +350,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
                         message(leadership.leads() ? replyOrFailure(ask) : new Reply.Elsewhere()));
             }
             if (ask instanceof Ask.Abilities) {
-                byte[] own = PeerVersionCodec.toBytes(Event.LEVEL, Version.CURRENT);
+                byte[] own =
+                        PeerVersionCodec.toBytes(ClusterVersion.LATEST.level(), Version.CURRENT);
                 return CompletableFuture.completedFuture(
                         Message.valueOf(UnsafeByteOperations.unsafeWrap(own)));
             }
@@ -372,7 +373,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
     private Reply reply(Ask ask) {
         return switch (ask) {
             case Ask.Locate() -> new Reply.Answered(new Answer.Done());
-            case Ask.Abilities() -> new Reply.Answered(new Answer.Abilities(Event.LEVEL));
+            case Ask.Abilities() ->
+                    new Reply.Answered(new Answer.Abilities(ClusterVersion.LATEST.level()));
             case Ask.Of(Query.ReportSizes sizes) -> new Reply.Answered(leadership.heard(sizes));
             case Ask.Of(Query.ReportPaths paths) -> new Reply.Answered(leadership.heard(paths));
             case Ask.Of(Query.NodeHeartbeat heartbeat) ->

@@ -7,13 +7,11 @@ import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 
 /**
  * The log entry that the leader has built for a batch of commands from one call. The leader
@@ -35,8 +33,7 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
     static final int MAX_EXTENTS = 256;
 
     /**
-     * Plans as many commands as fit into an entry. An entry has at most one event until all peers
-     * support batches.
+     * Plans as many commands as fit into an entry.
      *
      * @param millis the wall-clock time, which goes into the log because applying must not read a
      *     clock
@@ -49,16 +46,7 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
             List<Command> commands,
             long millis,
             long nanos) {
-        int written = tables.tally().level();
-        IntPredicate known = level -> written >= level || group.knows(level);
-        long at = known.test(Feature.TIMESTAMPS.peerLevel()) ? millis : 0;
-        // A batched entry rules out a downgrade, because earlier versions halt at it. So lease
-        // commands alone are not batched until the log already has entries of a recent feature
-        // level.
-        boolean mayBatch =
-                written >= Feature.RENUMBERING.peerLevel()
-                        || commands.stream().allMatch(Command.CreateVolume.class::isInstance);
-        int budget = mayBatch && known.test(Feature.BATCHES.peerLevel()) ? MAX_EXTENTS : 1;
+        int budget = MAX_EXTENTS;
         List<Optional<Proposals.Proposal>> plans = new ArrayList<>();
         List<Stamped> events = new ArrayList<>();
         for (int i = 0; i < commands.size() && budget > 0; i++) {
@@ -67,12 +55,7 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
                 case Plan.Proposed(Event event) -> {
                     Proposals.Proposal proposal = proposals.begin(event, nanos);
                     plans.add(Optional.of(proposal));
-                    events.add(
-                            Stamped.proposed(
-                                    event,
-                                    at,
-                                    proposal.late(),
-                                    known.test(Feature.RENUMBERING.peerLevel())));
+                    events.add(new Stamped(event, millis, proposal.late()));
                     budget -= weight(tables, event.unwrapped());
                 }
                 case Plan.Answered _ -> plans.add(Optional.empty());

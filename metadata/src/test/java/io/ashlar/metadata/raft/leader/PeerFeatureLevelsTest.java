@@ -1,9 +1,9 @@
 package io.ashlar.metadata.raft.leader;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.metadata.event.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +33,11 @@ class PeerFeatureLevelsTest {
     void aPeerHasLevelOneUntilItReportsMore() {
         assertEquals(1, levels.of(PEER));
         assertEquals(1, pollAt(1));
-        answer = OptionalInt.of(Event.LEVEL);
-        assertEquals(Event.LEVEL, pollAt(3));
+        answer = OptionalInt.of(ClusterVersion.LATEST.level());
+        assertEquals(ClusterVersion.LATEST.level(), pollAt(3));
         // An unreachable peer keeps its last level.
         answer = OptionalInt.empty();
-        assertEquals(Event.LEVEL, pollAt(20));
+        assertEquals(ClusterVersion.LATEST.level(), pollAt(20));
         // A downgraded peer reports a lower level.
         answer = OptionalInt.of(1);
         assertEquals(1, pollAt(40));
@@ -46,7 +46,7 @@ class PeerFeatureLevelsTest {
 
     @Test
     void isNotAskedOnEveryPoll() {
-        answer = OptionalInt.of(Event.LEVEL);
+        answer = OptionalInt.of(ClusterVersion.LATEST.level());
         pollAt(1);
         pollAt(2);
         pollAt(3);
@@ -56,7 +56,7 @@ class PeerFeatureLevelsTest {
     /** A peer may have been downgraded while another peer was the leader. */
     @Test
     void asksAllAgainWhenALeadershipBegins() {
-        answer = OptionalInt.of(Event.LEVEL);
+        answer = OptionalInt.of(ClusterVersion.LATEST.level());
         pollAt(1);
         answer = OptionalInt.empty();
         levels.restart();
@@ -66,7 +66,7 @@ class PeerFeatureLevelsTest {
 
     @Test
     void forgetsRemovedPeers() {
-        answer = OptionalInt.of(Event.LEVEL);
+        answer = OptionalInt.of(ClusterVersion.LATEST.level());
         pollAt(1);
         levels.poll(List.of(), 0);
         assertEquals(1, levels.of(PEER));
@@ -74,7 +74,7 @@ class PeerFeatureLevelsTest {
 
     @Test
     void oneThatIsAwayIsAskedAgainSoon() {
-        answer = OptionalInt.of(Event.LEVEL);
+        answer = OptionalInt.of(ClusterVersion.LATEST.level());
         pollAt(0);
         answer = OptionalInt.empty();
         pollAt(20);

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorStatus;
@@ -264,7 +263,8 @@ final class Inheritance {
      * the others.
      */
     static boolean followsCopy(VolumeSetting setting) {
-        return setting.feature() == Feature.INITIAL_LIMITS
+        return Set.of(VolumeSetting.IOPS, VolumeSetting.BANDWIDTH, VolumeSetting.BURST)
+                        .contains(setting)
                 || setting.storage() == VolumeSetting.Storage.TABLE;
     }
 

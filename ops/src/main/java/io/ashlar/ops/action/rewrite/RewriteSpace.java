@@ -2,7 +2,6 @@ package io.ashlar.ops.action.rewrite;
 
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
 import io.ashlar.metadata.model.RewriteRow;
@@ -106,11 +105,7 @@ final class RewriteSpace {
                 target.countPlain();
             }
         } else {
-            if (!StoredBytes.compresses(volume)
-                    || space.reports().stream()
-                            .allMatch(Feature.COMPRESSED_RESERVATIONS::supportedBy)) {
-                needed = content.exactSpace(volume, previous).orElse(needed);
-            }
+            needed = content.exactSpace(volume, previous).orElse(needed);
             if (saved > 0) {
                 freed =
                         freed.combine(

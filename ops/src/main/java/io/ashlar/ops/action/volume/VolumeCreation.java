@@ -4,14 +4,9 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.crypt.WrappedKey;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -19,15 +14,11 @@ import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Creates empty volumes and clones. Each call has one request id, so a retry makes no duplicate.
@@ -76,7 +67,6 @@ public final class VolumeCreation {
      *
      * @param extentBytes the extent size; 0 for the default
      * @param blockBytes the logical block size for NVMe hosts
-     * @throws StorageException {@code WRONG_VERSION} if the group would ignore a setting
      */
     public VolumeView create(
             String name, long sizeBytes, long extentBytes, VolumePolicy base, int blockBytes) {
@@ -91,28 +81,13 @@ public final class VolumeCreation {
                                 blockBytes,
                                 Map.of())
                         .withLabels(labels);
-        List<Setting> settings = mirrorRules(policy);
-        if (blockBytes != VolumeRow.DEFAULT_BLOCK_BYTES) {
-            settings.addFirst(
-                    new Setting(
-                            Feature.BLOCK_SIZES,
-                            row -> row.blockBytes() == blockBytes,
-                            () -> without(blockBytes + "-byte blocks")));
-        }
-        if (policy.key().isPresent()) {
-            settings.addFirst(
-                    new Setting(
-                            Feature.ENCRYPTION,
-                            row -> row.policy().key().equals(policy.key()),
-                            () -> without("encrypted volumes")));
-        }
         VolumeSettings stored = given.in(VolumeSetting.Storage.TABLE).only(given::isSet);
         Command creation =
                 stored.isEmpty()
                         ? command
                         : new Command.CreateWithSettings(command, stored.toText());
         boolean compressed = VolumeCompression.of(labels) == VolumeCompression.ZSTD;
-        Function<Command, VolumeView> submit = each -> submit(each, settings);
+        Function<Command, VolumeView> submit = each -> submit(each, policy);
         return source.map(from -> from.create(metadata, creation, extentBytes, compressed, submit))
                 .orElseGet(() -> submit.apply(creation));
     }
@@ -141,65 +116,13 @@ public final class VolumeCreation {
                 stored.isEmpty()
                         ? command
                         : new Command.CloneWithSettings(command, stored.toText()),
-                mirrorRules(policy));
+                policy);
     }
 
-    /** A requested setting that an earlier version would ignore. */
-    private record Setting(
-            Feature feature, Predicate<VolumeRow> stored, Supplier<StorageException> refusal) {}
-
-    private static List<Setting> mirrorRules(VolumePolicy policy) {
-        List<Setting> settings = new ArrayList<>();
+    private VolumeView submit(Command command, VolumePolicy policy) {
         if (policy.allowsSingleCopy()) {
-            settings.add(
-                    new Setting(
-                            Feature.SINGLE_COPY,
-                            row -> row.policy().allowsSingleCopy(),
-                            VolumeSettingsChange::singleCopyIgnored));
+            VolumeSettingsChange.checkLeaderStoresSingleCopy(metadata);
         }
-        if (policy.hasMirrorRules()) {
-            settings.add(
-                    new Setting(
-                            Feature.MIRROR_RULES,
-                            row -> row.policy().sameMirrorRules(policy),
-                            VolumeSettingsChange::rulesIgnored));
-        }
-        return settings;
-    }
-
-    private static StorageException without(String what) {
-        return new StorageException(
-                ErrorCode.WRONG_VERSION,
-                "the metadata group runs a version without " + what + ": upgrade it");
-    }
-
-    /**
-     * Submits the command unless the leader lacks a setting's feature. The first release cannot
-     * tell its level, and an older peer may become the leader after the query. A volume that was
-     * created without a setting is therefore deleted again.
-     */
-    private VolumeView submit(Command command, List<Setting> settings) {
-        VolumeLabels.requireSupport(metadata, labels);
-        if (settings.isEmpty() || !metadata.mayIgnoreSettings()) {
-            return metadata.submit(command, Answer.Volume.class).view();
-        }
-        Optional<Answer.Abilities> level =
-                Rejections.ifSupported(
-                        () -> metadata.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class));
-        for (Setting setting : settings) {
-            if (level.isPresent() && level.get().events() < setting.feature().peerLevel()) {
-                throw setting.refusal().get();
-            }
-        }
-        VolumeView created = metadata.submit(command, Answer.Volume.class).view();
-        for (Setting setting : settings) {
-            if (!setting.stored().test(created.volume())) {
-                metadata.submit(
-                        new Command.DeleteVolume(created.volume().name(), false),
-                        Answer.Done.class);
-                throw setting.refusal().get();
-            }
-        }
-        return created;
+        return metadata.submit(command, Answer.Volume.class).view();
     }
 }

@@ -1,15 +1,10 @@
 package io.ashlar.ops.action.volume;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.SystemLabel;
-import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -47,20 +42,6 @@ public final class VolumeLabels {
         }
         return metadata.submit(new Command.SetLabels(volume, toSet, toRemove), Answer.Volume.class)
                 .view();
-    }
-
-    /** Refuses compression if the leader would store it as an ordinary label. */
-    static void requireSupport(MetadataClient metadata, Map<String, String> labels) {
-        if (VolumeCompression.of(labels) == VolumeCompression.ZSTD
-                && Rejections.ifSupported(() ->
-                                metadata.ask(
-                                        new Query.ShowCompression(List.of()),
-                                        Answer.CompressedVolumes.class))
-                        .isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.WRONG_VERSION,
-                    "the metadata group runs a version without compression: upgrade it");
-        }
     }
 
     /** Returns a reader that lists only the volumes that have all these labels. */

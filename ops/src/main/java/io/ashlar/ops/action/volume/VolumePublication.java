@@ -13,7 +13,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.ReplicationRow;
@@ -31,16 +30,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Grants and revokes a node's access to a volume. A node is an NBD client or an NVMe host. Hosts
  * can also be granted access to a snapshot, which is named {@code VOLUME@SNAPSHOT}.
  */
 public final class VolumePublication {
-
-    private static final Logger LOG = LoggerFactory.getLogger(VolumePublication.class);
 
     /**
      * How long to wait for the coordinator. A live coordinator reads its volumes' metadata every
@@ -89,9 +84,6 @@ public final class VolumePublication {
         VolumeView view = metadata.submit(command, Answer.Volume.class).view();
         Publication publication =
                 view.volume().publications().of(node).orElseThrow(() -> unpublishedSince(node));
-        if (readOnly) {
-            warnIfNotEnforced(node);
-        }
         return new PublishedName(volume, publication.number()).toString();
     }
 
@@ -216,18 +208,6 @@ public final class VolumePublication {
         }
         VolumeView view = metadata.volumeOrRetained(snapshot.get().volume());
         return VolumeExports.taken(view, snapshot.get()).publications();
-    }
-
-    /** Does not refuse the publication, so that read-only pods can start during an upgrade. */
-    private void warnIfNotEnforced(String node) {
-        List<String> old = metadata.serverDetails().below(ServerReport.READ_ONLY_PUBLICATIONS);
-        if (!old.isEmpty()) {
-            LOG.warn(
-                    "volume '{}' is published read-only to {}, but only the node enforces that until these servers are upgraded: {}",
-                    volume,
-                    node,
-                    String.join(", ", old));
-        }
     }
 
     /**

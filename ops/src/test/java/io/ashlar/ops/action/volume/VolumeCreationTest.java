@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -9,7 +10,6 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Feature;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -17,59 +17,33 @@ import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class VolumeCreationTest {
 
     private static final VolumePolicy PLAIN = new VolumePolicy(3, 1);
-    private static final VolumePolicy TWO_COPIES = PLAIN.withMinCopies(2);
+    private static final VolumePolicy SINGLE_COPY = PLAIN.withMinCopies(1);
 
-    /** Returns a group that ignores the rules for mirrors, and the block size. */
-    private static FaultyClient oldGroup(Answer level, List<Class<?>> requests) {
+    /** Returns a group of release 0.3.0. */
+    private static FaultyClient oldGroup(List<Class<?>> requests) {
         Answer plain = new Answer.Volume(MemoryCluster.takingSnapshots().create("db", 3));
         FaultyClient group = new FaultyClient();
-        group.on(Query.class).answer(_ -> level);
+        group.on(Query.class).answer(_ -> new Answer.Abilities(16));
         group.on(Command.class).answer(_ -> plain);
-        group.on(Command.DeleteVolume.class).answer(_ -> new Answer.Done());
         group.on(Object.class).before(request -> requests.add(request.getClass()));
         return group;
     }
 
-    private static List<Class<?>> refused(Answer level, Consumer<VolumeCreation> creation) {
+    @Test
+    void anOlderLeaderIsNotAskedToStoreASingleCopy() {
         List<Class<?>> requests = new ArrayList<>();
-        FaultyClient group = oldGroup(level, requests);
-        assertFails(ErrorCode.WRONG_VERSION, () -> creation.accept(new VolumeCreation(group)));
-        return requests;
-    }
+        VolumeCreation creation = new VolumeCreation(oldGroup(requests));
 
-    @Test
-    void createsNothingIfTheLeaderLacksAFeature() {
-        Answer level = new Answer.Abilities(Feature.BATCHES.peerLevel());
-        List<Class<?>> query = List.of(Query.ShowFeatureLevel.class);
-
-        assertEquals(query, refused(level, c -> c.create("db", 1 << 20, 0, TWO_COPIES)));
-        assertEquals(query, refused(level, c -> c.create("db", 1 << 20, 0, PLAIN, 4096)));
-        assertEquals(
-                query,
-                refused(
-                        level,
-                        c -> c.createClone(new SnapshotName("base", "s"), "db", 0, TWO_COPIES)));
-    }
-
-    @Test
-    void deletesTheVolumeIfTheLevelWasUnknownOrThatOfAnotherLeader() {
-        for (Answer level :
-                List.of(
-                        new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown query"),
-                        new Answer.Abilities(Feature.latestPeerLevel()))) {
-            assertEquals(
-                    List.of(
-                            Query.ShowFeatureLevel.class,
-                            Command.CreateVolume.class,
-                            Command.DeleteVolume.class),
-                    refused(level, c -> c.create("db", 1 << 20, 0, TWO_COPIES)));
-        }
+        assertFails(ErrorCode.WRONG_VERSION, () -> creation.create("db", 1 << 20, 0, SINGLE_COPY));
+        assertFails(
+                ErrorCode.WRONG_VERSION,
+                () -> creation.createClone(new SnapshotName("base", "s"), "db", 0, SINGLE_COPY));
+        assertFalse(requests.stream().anyMatch(Command.class::isAssignableFrom));
     }
 
     @Test
@@ -92,7 +66,7 @@ class VolumeCreationTest {
     @Test
     void aPlainVolumeCostsNoQuery() {
         List<Class<?>> requests = new ArrayList<>();
-        FaultyClient group = oldGroup(new Answer.Abilities(Feature.BATCHES.peerLevel()), requests);
+        FaultyClient group = oldGroup(requests);
 
         var _ = new VolumeCreation(group).create("db", 1 << 20, 0, PLAIN);
 
