@@ -314,7 +314,7 @@ final class BackupRoutes {
 
     private <T> T read(Call call, BackupStoreAccess store, Function<Backups, T> listing) {
         try {
-            return listedStores.use(() -> store.use(call.cluster(), _ -> {}, listing));
+            return listedStores.use(() -> store.use(call.unfiltered(), _ -> {}, listing));
         } catch (StorageException e) {
             throw new StorageException(
                     e.code(),
@@ -404,7 +404,7 @@ final class BackupRoutes {
         }
         List<String> stores =
                 Rejections.ifSupported(() ->
-                                call.cluster()
+                                call.unfiltered()
                                         .ask(
                                                 new Query.ListProtectedStores(name.volume()),
                                                 Answer.Stores.class)

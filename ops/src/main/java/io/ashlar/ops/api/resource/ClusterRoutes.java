@@ -133,7 +133,7 @@ final class ClusterRoutes {
     }
 
     private static Cluster cluster(Call call) {
-        Answer.Servers servers = call.cluster().serverDetails();
+        Answer.Servers servers = call.unfiltered().serverDetails();
         FreeCapacity free = FreeCapacity.of(servers, VolumeSettings.DEFAULT_POLICY);
         return new Cluster(
                 call.cluster().clusterId().toString(),
@@ -150,7 +150,6 @@ final class ClusterRoutes {
     private static Rates rates(Call call) {
         return new Rates(
                 TopReport.of(call.cluster().serverDetails().reports().values()).volumes().stream()
-                        .filter(row -> call.sees(row.volume()))
                         .map(row ->
                                 new VolumeRate(
                                         row.volume(),
@@ -190,7 +189,7 @@ final class ClusterRoutes {
 
     private static Token token(Call call) {
         TokenRow token = call.token();
-        Answer.Tokens all = call.cluster().ask(new Query.ListTokens(), Answer.Tokens.class);
+        Answer.Tokens all = call.unfiltered().ask(new Query.ListTokens(), Answer.Tokens.class);
         int index = all.tokens().indexOf(token);
         if (index < 0) {
             throw new StorageException(ErrorCode.DENIED, "the token was revoked");

@@ -103,15 +103,10 @@ final class DeletionRoutes {
 
     private static Page<DeletedVolume> list(Call call) {
         Paging paging = call.paging();
-        return ListFilters.prefix(call)
-                .map(prefix ->
-                        new RecoverableVolumes(call.cluster())
-                                .page(prefix, paging.after(), paging.limit()))
-                .map(page ->
-                        Paging.page(
-                                page.volumes().stream().map(DeletedVolume::of).toList(),
-                                page.next()))
-                .orElse(Paging.page(List.of(), ""));
+        Answer.DeletedVolumes page =
+                new RecoverableVolumes(call.cluster())
+                        .page(ListFilters.prefix(call), paging.after(), paging.limit());
+        return Paging.page(page.volumes().stream().map(DeletedVolume::of).toList(), page.next());
     }
 
     private static Volume undelete(Call call, Undeletion wanted) {

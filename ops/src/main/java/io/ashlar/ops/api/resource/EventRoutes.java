@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.api.http.Responder;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.EventVisibility;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
@@ -66,13 +67,13 @@ final class EventRoutes {
     private static Page<Event> newestFirst(Call call) {
         Function<Answer.News, List<Event>> selection = selection(call);
         int limit = call.paging().limit();
-        long end = call.cluster().ask(new Query.ReadNews(-1, 1), Answer.News.class).next();
+        long end = call.unfiltered().ask(new Query.ReadNews(-1, 1), Answer.News.class).next();
         end = call.paging().after().isEmpty() ? end : Math.min(end, call.paging().afterNumber());
         TreeMap<Long, Event> found = new TreeMap<>();
         for (int count = limit + 1; end > 1 && found.size() <= limit; count = READ_AT_ONCE) {
             long from = Math.max(1, end - count);
             Answer.News news =
-                    call.cluster().ask(new Query.ReadNews(from, count), Answer.News.class);
+                    call.unfiltered().ask(new Query.ReadNews(from, count), Answer.News.class);
             for (Event event : selection.apply(news)) {
                 if (event.number() < end) {
                     found.put(event.number(), event);
@@ -100,7 +101,7 @@ final class EventRoutes {
     private static Page<Event> list(Call call, int count) {
         Paging paging = call.paging();
         Function<Answer.News, List<Event>> selection = selection(call);
-        Answer.News news = EventHistory.read(call.cluster(), paging.afterNumber() + 1, count);
+        Answer.News news = EventHistory.read(call.unfiltered(), paging.afterNumber() + 1, count);
         Page<Event> page = paging.of(selection.apply(news), event -> Paging.key(event.number()));
         return page.next().isEmpty() && news.rows().size() == count
                 ? Paging.page(page.items(), Paging.key(news.rows().getLast().number()))

@@ -56,7 +56,7 @@ final class EventStream {
     }
 
     private Answer.News read(long from) {
-        return call.cluster().ask(new Query.ReadNews(from, EVENTS_PER_POLL), Answer.News.class);
+        return call.unfiltered().ask(new Query.ReadNews(from, EVENTS_PER_POLL), Answer.News.class);
     }
 
     /** Sends events until the client leaves or its token ends. */

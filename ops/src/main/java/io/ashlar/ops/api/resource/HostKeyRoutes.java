@@ -93,6 +93,6 @@ final class HostKeyRoutes {
     }
 
     private static NvmeHostKeys keys(Call call) {
-        return new NvmeHostKeys(call.cluster(), call.token().prefix());
+        return new NvmeHostKeys(call.unfiltered(), call.token().prefix());
     }
 }

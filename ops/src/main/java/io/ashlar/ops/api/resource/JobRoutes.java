@@ -7,7 +7,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
@@ -45,20 +44,10 @@ final class JobRoutes {
                         .answers(200, Job.class, JobRoutes::cancel));
     }
 
-    private static Optional<Job> visible(Call call, OperationRow row, long nowMillis) {
-        return Optional.of(row)
-                .filter(_ -> call.token().prefix().isEmpty() || row.token() == call.token().id())
-                .map(_ -> Job.of(row, nowMillis));
-    }
-
     private static Page<Job> list(Call call) {
         Answer.Operations all =
                 call.cluster()
-                        .ask(
-                                new Query.ListOperations(
-                                        Optional.empty(),
-                                        call.token().prefix().isEmpty() ? 0 : call.token().id()),
-                                Answer.Operations.class);
+                        .ask(new Query.ListOperations(Optional.empty()), Answer.Operations.class);
         return call.paging()
                 .of(
                         all.operations(),
@@ -67,7 +56,7 @@ final class JobRoutes {
                                                 ? Paging.descendingKey(row.createdAtMillis())
                                                 : Paging.key(row.createdAtMillis()))
                                         + row.id(),
-                        row -> visible(call, row, all.nowMillis()));
+                        row -> Optional.of(Job.of(row, all.nowMillis())));
     }
 
     private static Job show(Call call) {
@@ -77,7 +66,7 @@ final class JobRoutes {
                         .ask(new Query.ListOperations(Optional.of(id)), Answer.Operations.class);
         return found.operations().stream()
                 .findFirst()
-                .flatMap(row -> visible(call, row, found.nowMillis()))
+                .map(row -> Job.of(row, found.nowMillis()))
                 .orElseThrow(
                         () -> new StorageException(ErrorCode.NOT_FOUND, "there is no job " + id));
     }

@@ -19,15 +19,8 @@ final class ListFilters {
 
     private ListFilters() {}
 
-    /** Returns the longer of the requested prefix and the token's; empty if no name has both. */
-    static Optional<String> prefix(Call call) {
-        return prefix(call, call.text(PREFIX).orElse(""));
-    }
-
-    static Optional<String> prefix(Call call, String wanted) {
-        return call.sees(wanted)
-                ? Optional.of(wanted)
-                : Optional.of(call.token().prefix()).filter(own -> own.startsWith(wanted));
+    static String prefix(Call call) {
+        return call.text(PREFIX).orElse("");
     }
 
     static boolean hasLabel(Call call, Map<String, String> labels) {

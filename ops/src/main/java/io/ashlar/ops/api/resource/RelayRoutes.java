@@ -1,5 +1,11 @@
 package io.ashlar.ops.api.resource;
 
+import io.ashlar.metadata.model.StoreReference;
+import io.ashlar.ops.api.route.EventVisibility;
+import io.ashlar.metadata.model.Role;
+import java.util.ArrayList;
+import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.ops.action.NamedStores;
 import io.ashlar.common.config.Version;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -62,15 +68,15 @@ final class RelayRoutes {
 
     private Answer submit(Call call, Encoded body) {
         Command command = decode(body, CommandCodec::fromBytes, CommandCodec::toBytes);
-        return new RelayedCommands(call, call.cluster(), settings).rules().answer(command);
+        return new RelayedCommands(call, call.unfiltered(), settings).rules().answer(command);
     }
 
     private Answer ask(Call call, Encoded body) {
         if (decode(body, QueryCodec::fromBytes, QueryCodec::toBytes)
                 instanceof Ask.Of(Query query)) {
-            return new RelayedQueries(call, settings).rules().answer(query);
+            return query instanceof Query.ListStores ? stores(call) : call.cluster().ask(query);
         }
-        throw RelayRules.refusal("the requests of daemons");
+        throw Access.refusal("the requests of daemons");
     }
 
     /**
@@ -108,5 +114,33 @@ final class RelayRoutes {
         }
         return ReplyCodec.toBytes(
                 new Reply.Answered(new AnswerRedaction(call, settings).apply(answer)));
+    }
+
+    /** Lists the stores that the token can name, which include this instance's own. */
+    private Answer stores(Call call) {
+        List<StoreRow> registered = new NamedStores(call.unfiltered()).list();
+        List<StoreRow> rows = new ArrayList<>();
+        settings.offered(call)
+                .byName()
+                .forEach((name, store) -> {
+                    boolean encrypted =
+                            StoreReference.name(store.keySource())
+                                    .map(known ->
+                                            registered.stream()
+                                                    .anyMatch(row ->
+                                                            row.name().equals(known)
+                                                                    && row.encrypted()))
+                                    .orElse(!store.keySource().isEmpty());
+                    rows.add(
+                            new StoreRow(
+                                    name,
+                                    call.token().role() == Role.ADMIN
+                                            ? store.location()
+                                            : EventVisibility.HIDDEN,
+                                    encrypted ? EventVisibility.HIDDEN : "",
+                                    "",
+                                    ""));
+                });
+        return new Answer.NamedStores(rows);
     }
 }

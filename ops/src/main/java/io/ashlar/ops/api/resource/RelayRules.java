@@ -1,6 +1,5 @@
 package io.ashlar.ops.api.resource;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.TokenRow;
@@ -44,9 +43,6 @@ final class RelayRules<T> {
     }
 
     static StorageException refusal(String what) {
-        return new StorageException(
-                ErrorCode.DENIED,
-                "the API does not accept %s: run the command on a machine of the cluster"
-                        .formatted(what));
+        return Access.refusal(what);
     }
 }

@@ -112,12 +112,13 @@ final class RemoteRoutes {
     }
 
     private static List<RemotesReport.Remote> all(Call call) {
-        return RemotesReport.of(call.cluster().ask(new Query.ListRemotes(), Answer.Remotes.class))
+        return RemotesReport.of(
+                        call.unfiltered().ask(new Query.ListRemotes(), Answer.Remotes.class))
                 .remotes();
     }
 
     private static RemotesReport.Remote set(Call call, RemoteChange change) {
-        change.apply(call.cluster(), call.path("remote"));
+        change.apply(call.unfiltered(), call.path("remote"));
         return all(call).stream()
                 .filter(remote -> remote.name().equals(call.path("remote")))
                 .findAny()
@@ -138,7 +139,7 @@ final class RemoteRoutes {
 
     private RemoteCluster served(Call call) {
         return new ServedCluster(
-                call.clusterWithoutKey(),
+                call.clusterWithoutKey().unfiltered(),
                 points,
                 RemoteRow.ofTokenPrefix(call.token().prefix()).orElseThrow());
     }

@@ -97,7 +97,9 @@ final class ReplicationRoutes {
                         .answers(
                                 200,
                                 ReplicationReport.class,
-                                call -> new FailoverWarnings(call.cluster()).report(group(call))),
+                                call ->
+                                        new FailoverWarnings(call.unfiltered())
+                                                .report(group(call))),
                 Route.of(
                                 "POST " + ONE + "/volumes",
                                 "addToReplication",
@@ -138,7 +140,7 @@ final class ReplicationRoutes {
                         .answers(
                                 200,
                                 ReplicationReport.class,
-                                call -> new RoleChanges(call.cluster(), name(call)).demote()),
+                                call -> new RoleChanges(call.unfiltered(), name(call)).demote()),
                 Route.of(
                                 "POST " + ONE + "/promote",
                                 "promoteReplication",
@@ -153,7 +155,7 @@ final class ReplicationRoutes {
                         .answers(
                                 200,
                                 ReplicationReport.class,
-                                call -> new RoleChanges(call.cluster(), name(call)).rejoin()),
+                                call -> new RoleChanges(call.unfiltered(), name(call)).rejoin()),
                 Route.of(
                                 "POST " + ONE + "/test",
                                 "testReplication",
@@ -165,7 +167,7 @@ final class ReplicationRoutes {
                                 ReplicaDrill.DrillClones.class,
                                 (call, wanted) ->
                                         ReplicaDrill.run(
-                                                call.clusterWithoutKey(),
+                                                call.clusterWithoutKey().unfiltered(),
                                                 group(call).row().name(),
                                                 wanted.point,
                                                 wanted.suffix.orElse("-test"),
@@ -179,29 +181,18 @@ final class ReplicationRoutes {
     }
 
     private static ReplicationGroups.Found group(Call call) {
-        ReplicationGroups.Found found = new ReplicationGroups(call.cluster()).get(name(call));
-        found.view().members().forEach(member -> call.volume(member.name()));
-        return found;
+        return new ReplicationGroups(call.cluster()).get(name(call));
     }
 
     private static Page<ReplicationReport> list(Call call) {
-        return ListFilters.prefix(call)
-                .map(prefix ->
-                        call.cluster()
-                                .ask(
-                                        new Query.ListReplications(
-                                                prefix,
-                                                call.paging().after(),
-                                                call.paging().limit()),
-                                        Answer.Replications.class))
-                .map(page ->
-                        Paging.page(
-                                ReplicationReport.Listing.of(page).replications().stream()
-                                        .filter(group ->
-                                                group.volumes().stream().allMatch(call::sees))
-                                        .toList(),
-                                page.next()))
-                .orElseGet(() -> Paging.page(List.of(), ""));
+        Paging paging = call.paging();
+        Answer.Replications page =
+                call.cluster()
+                        .ask(
+                                new Query.ListReplications(
+                                        ListFilters.prefix(call), paging.after(), paging.limit()),
+                                Answer.Replications.class);
+        return Paging.page(ReplicationReport.Listing.of(page).replications(), page.next());
     }
 
     private static ReplicationReport create(Call call, NewReplication wanted) {
@@ -246,7 +237,8 @@ final class ReplicationRoutes {
         String volume = group(call).view().members().getFirst().name();
         boolean force = wanted.force.orElse(false);
         if (force) {
-            new RoleChanges(call.cluster(), name(call)).checkLoss(wanted.acceptLoss.orElse(false));
+            new RoleChanges(call.unfiltered(), name(call))
+                    .checkLoss(wanted.acceptLoss.orElse(false));
         }
         return jobs.start(
                 call,

@@ -78,7 +78,7 @@ final class RewriteRoutes {
     private static Rewrite show(Call call) {
         VolumeRow volume = call.cluster().volume(call.volume()).volume();
         Answer.Rewrites found =
-                call.cluster()
+                call.unfiltered()
                         .ask(
                                 new Query.ListRewrites(Optional.of(volume.id()), Optional.empty()),
                                 Answer.Rewrites.class);

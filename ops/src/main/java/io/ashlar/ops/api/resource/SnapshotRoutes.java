@@ -177,14 +177,14 @@ final class SnapshotRoutes {
         Paging paging = call.paging();
         long id = ListFilters.id(call).orElse(0L);
         Answer.FoundSnapshots page =
-                ListFilters.prefix(call)
-                        .map(prefix ->
-                                call.cluster()
-                                        .ask(
-                                                new Query.FindSnapshots(
-                                                        prefix, id, paging.after(), paging.limit()),
-                                                Answer.FoundSnapshots.class))
-                        .orElseGet(() -> new Answer.FoundSnapshots(List.of(), ""));
+                call.cluster()
+                        .ask(
+                                new Query.FindSnapshots(
+                                        ListFilters.prefix(call),
+                                        id,
+                                        paging.after(),
+                                        paging.limit()),
+                                Answer.FoundSnapshots.class);
         return Paging.page(
                 page.snapshots().stream()
                         .filter(found -> ListFilters.hasLabel(call, found.labels()))
@@ -198,7 +198,7 @@ final class SnapshotRoutes {
         long id = call.number("group");
         List<Snapshot> members =
                 new LabelledSnapshots(call.cluster())
-                        .find(call.token().prefix(), id == 0 ? -1 : id).stream()
+                        .find("", id == 0 ? -1 : id).stream()
                                 .map(Snapshot::of)
                                 .filter(snapshot -> snapshot.group() == 0 || snapshot.group() == id)
                                 .sorted(Comparator.comparingLong(Snapshot::id))

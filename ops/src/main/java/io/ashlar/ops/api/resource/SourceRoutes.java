@@ -79,7 +79,7 @@ final class SourceRoutes {
     }
 
     private List<Source> list(Call call) {
-        return SourcesReport.of(VolumeSources.list(call.cluster())).sources().stream()
+        return SourcesReport.of(VolumeSources.list(call.unfiltered())).sources().stream()
                 .map(one ->
                         new Source(
                                 one.volume(),

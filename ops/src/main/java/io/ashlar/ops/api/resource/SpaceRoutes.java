@@ -6,7 +6,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.server.PoolCapacity;
-import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Caller;
 import io.ashlar.ops.api.route.Parameter;
@@ -72,11 +71,11 @@ final class SpaceRoutes {
     }
 
     private static SpaceReport space(Call call) {
-        String own = call.token().prefix();
+
         // Even the refusal of a prefix would tell whether a token has it.
         boolean anonymous = call.token().equals(Caller.ANONYMOUS);
         String prefix = anonymous ? "" : prefix(call);
-        call.text(CLASS).ifPresent(_ -> Access.READ_CLUSTER.check(call.token()));
+
         SpaceReport all =
                 SpaceQueries.page(
                         call.cluster(),
@@ -86,7 +85,7 @@ final class SpaceRoutes {
                                 call.text(CURSOR).orElse(""),
                                 call.text(LIMIT).map(Integer::parseInt).orElse(DEFAULT_LIMIT)));
         return new SpaceReport(
-                own.isEmpty() ? all.classes() : List.of(),
+                all.classes(),
                 anonymous ? List.of() : all.prefixes(),
                 all.volumes().stream().map(volume -> volume.seenBy(call::sees)).toList(),
                 all.next());
@@ -101,7 +100,7 @@ final class SpaceRoutes {
 
     private static CapacityReport capacity(Call call) {
         return PoolCapacity.ask(
-                call.cluster(),
+                call.unfiltered(),
                 prefix(call),
                 call.text(MIRRORS)
                         .map(Integer::parseInt)

@@ -248,20 +248,13 @@ final class VolumeRoutes {
 
     private static Page<Volume> list(Call call) {
         Paging paging = call.paging();
-        Optional<String> prefix = ListFilters.prefix(call);
-        if (prefix.isEmpty()) {
-            return Paging.page(List.of(), "");
-        }
+        String prefix = ListFilters.prefix(call);
+        Optional<VolumeState> state = call.text(HEALTH).map(VolumeRoutes::state);
         if (VolumeSearch.isWanted(call)) {
-            return new VolumeSearch(call)
-                    .page(prefix.get(), call.text(HEALTH).map(VolumeRoutes::state));
+            return new VolumeSearch(call).page(prefix, state);
         }
         VolumeSelection selection =
-                new VolumeSelection(
-                        prefix.get(),
-                        call.text(HEALTH).map(VolumeRoutes::state),
-                        paging.after(),
-                        paging.limit());
+                new VolumeSelection(prefix, state, paging.after(), paging.limit());
         Answer.Volumes page =
                 ListFilters.id(call)
                         .map(id ->
@@ -324,7 +317,7 @@ final class VolumeRoutes {
     }
 
     private static void delete(Call call) {
-        new VolumeDeletion(call.cluster(), call.cluster()::tls)
+        new VolumeDeletion(call.unfiltered(), call.cluster()::tls)
                 .run(
                         new Command.DeleteVolume(
                                 call.volume(),
@@ -375,17 +368,8 @@ final class VolumeRoutes {
 
     private static HandoverReport handOver(Call call, NewCoordinator wanted) {
         Optional<ServerId> to = wanted.to.map(name -> Arguments.checked(() -> new ServerId(name)));
-        // A handover is not in the Raft log, so it needs a command for its event.
-        recordHandover(call, call.volume());
-        return new VolumeHandover(call.cluster(), call.volume()).run(to);
-    }
 
-    static void recordHandover(Call call, String volume) {
-        call.cluster()
-                .submit(
-                        new Command.RecordRequest(
-                                volume, "a handover of volume " + volume + " was requested"),
-                        Answer.Done.class);
+        return new VolumeHandover(call.cluster(), call.volume()).run(to);
     }
 
     private Job flatten(Call call) {

@@ -23,7 +23,7 @@ public final class Call {
     private final String operationId;
     private final Map<String, String> path;
     private final Optional<RequestKey> key;
-    private final Optional<Precondition> condition;
+    private final TokenClient cluster;
 
     Call(
             Caller caller,
@@ -37,7 +37,7 @@ public final class Call {
         this.operationId = operationId;
         this.path = path;
         this.key = key;
-        this.condition = condition;
+        this.cluster = caller.client().forRequest(key, condition);
     }
 
     public TokenRow token() {
@@ -63,12 +63,20 @@ public final class Call {
      * precondition.
      */
     public TokenClient cluster() {
-        return caller.client().forRequest(key, condition);
+        return cluster;
     }
 
-    /** Like {@link #cluster}, with a condition that is not from the request's header. */
+    /**
+     * Like {@link #cluster}, for what the instance must read but the token may not: see {@link
+     * TokenClient#unfiltered}.
+     */
+    public TokenClient unfiltered() {
+        return cluster.unfiltered();
+    }
+
+    /** Like {@link #unfiltered}, with a condition that is not from the request's header. */
     public TokenClient clusterIf(Precondition wanted) {
-        return caller.client().forRequest(key, Optional.of(wanted));
+        return caller.client().forRequest(key, Optional.of(wanted)).unfiltered();
     }
 
     /** The metadata client with only the token, for the steps of a job and for cleaning up. */
@@ -86,13 +94,7 @@ public final class Call {
      * on whether the volume exists.
      */
     public String volume(String name) {
-        if (!sees(name("volume", name))) {
-            throw new StorageException(
-                    ErrorCode.DENIED,
-                    "token '%s' may use only volumes whose names start with '%s'"
-                            .formatted(token().name(), token().prefix()));
-        }
-        return name;
+        return Access.volume(token(), name);
     }
 
     /**

@@ -2,6 +2,8 @@ package io.ashlar.ops.api.route;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -9,6 +11,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.RequestKey;
+import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.cluster.Precondition;
@@ -16,8 +19,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A metadata client that submits every command on behalf of one token. The metadata group then
- * checks the token's role, prefix and quota together with the change, and records an event.
+ * The cluster as one token may use it. Routes, and the command line after a login, run their
+ * actions against this client.
+ *
+ * <p>It submits every command on behalf of the token. The metadata group checks the role, the
+ * prefix and the quotas together with the change, and records the event for the audit log. The
+ * group knows no token for a query, so this client checks the {@link Access} that a query needs,
+ * and limits the answer to the token's prefix. Both refuse a request that they have no rule for.
  */
 public final class TokenClient implements ClusterAccess {
 
@@ -36,26 +44,31 @@ public final class TokenClient implements ClusterAccess {
 
     private final MetadataClient group;
     private final Optional<TlsFiles> tls;
-    private final long token;
+    private final TokenRow token;
     private final Optional<RequestKey> key;
     private final Optional<Attempt> attempt;
+    private final boolean filtered;
+    private final TenantQueries tenant;
 
     /** Wraps a client, which stays open when this one is closed. */
     public TokenClient(MetadataClient group, Optional<TlsFiles> tls, TokenRow token) {
-        this(group, tls, token.id(), Optional.empty(), Optional.empty());
+        this(group, tls, token, Optional.empty(), Optional.empty(), true);
     }
 
     private TokenClient(
             MetadataClient group,
             Optional<TlsFiles> tls,
-            long token,
+            TokenRow token,
             Optional<RequestKey> key,
-            Optional<Attempt> attempt) {
+            Optional<Attempt> attempt,
+            boolean filtered) {
         this.group = group;
         this.tls = tls;
         this.token = token;
         this.key = key;
         this.attempt = attempt;
+        this.filtered = filtered;
+        this.tenant = new TenantQueries(token, group);
     }
 
     /** Returns a client on which each type of command takes effect at most once for this key. */
@@ -65,16 +78,33 @@ public final class TokenClient implements ClusterAccess {
                 tls,
                 token,
                 request,
-                attempt);
+                attempt,
+                filtered);
     }
 
-    /** Returns a client for a job, whose commands are refused once another attempt has started. */
+    /**
+     * Returns an unfiltered client for a job, whose commands are refused once another attempt has
+     * started.
+     */
     public TokenClient forAttempt(Attempt current) {
-        return new TokenClient(group, tls, token, Optional.empty(), Optional.of(current));
+        return new TokenClient(group, tls, token, Optional.empty(), Optional.of(current), false);
+    }
+
+    /**
+     * Returns a client whose queries are neither checked nor filtered, for work that needs the
+     * secrets of stores or hosts, or figures of the whole cluster. Its caller decides what the
+     * token sees of them. Commands are still on behalf of the token.
+     */
+    public TokenClient unfiltered() {
+        return new TokenClient(group, tls, token, key, attempt, false);
     }
 
     @Override
     public Answer submit(Command command) {
+        if (token.role() == Role.VIEWER) { // the metadata group ranks it above the role replication
+            return new Answer.Rejected(
+                    ErrorCode.DENIED, "token '%s' may only read".formatted(token.name()));
+        }
         Optional<RequestKey> commandKey =
                 key.map(request -> {
                     String name = request.id() + command.getClass().getSimpleName();
@@ -83,13 +113,36 @@ public final class TokenClient implements ClusterAccess {
                 });
         attempt.ifPresent(Attempt::beforeCommand);
         return group.submit(
-                new Command.OnBehalf(token, commandKey, attempt.map(Attempt::number), command));
+                new Command.OnBehalf(
+                        token.id(), commandKey, attempt.map(Attempt::number), command));
     }
 
     @Override
     public Answer ask(Query query) {
         attempt.ifPresent(Attempt::beforeQuery);
-        return group.ask(query);
+        if (!filtered) {
+            return group.ask(query);
+        }
+        try {
+            Access.of(query).check(token);
+            if (query instanceof Query.WantHandover wanted) {
+                recordHandover(Access.volume(token, wanted.volume()));
+            }
+            return token.prefix().isEmpty() ? group.ask(query) : tenant.answer(query);
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            return new Answer.Rejected(e.code(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A handover is not in the Raft log, so it needs a command for its event. */
+    private void recordHandover(String volume) {
+        submit(
+                new Command.RecordRequest(
+                        volume, "a handover of volume " + volume + " was requested"),
+                Answer.Done.class);
     }
 
     @Override

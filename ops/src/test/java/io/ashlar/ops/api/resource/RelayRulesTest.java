@@ -3,7 +3,6 @@ package io.ashlar.ops.api.resource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.TestCalls;
 import io.ashlar.ops.testing.FaultyClient;
@@ -13,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Requires a decision for each new command and query: may a token send it? */
+/** Requires a decision for each new command: may a token send it? */
 class RelayRulesTest {
     private static final String REFUSED_COMMANDS =
             """
@@ -37,15 +36,6 @@ class RelayRulesTest {
             AddReceiver RecordDelivery RemoveReceiver TestReceiver
             AbandonSource ChangeSource ClaimSource CreateFromSource RemoveSource ReportSource
             """;
-    private static final String REFUSED_QUERIES =
-            """
-            CompareSettings CopyTables Heartbeat ListHolds ListInSyncMirrors ListMirrors
-            ListNeglected ListOverrideCandidates ListProtectedStores ListPublished ListRemotes
-            ListReplanned ListRewrites ListSubsystems ListTokens ListUnusedLeases NextDrill
-            ReadStore ReportPaths ReportSizes RunnerHeartbeat SelectNeededMirrors ShowSpace
-            ListHostKeys ListReceivers ReportClients ShowAvoided ListSources NodeHeartbeat ShowNode
-            ReportProblems
-            """;
 
     private final Call call = TestCalls.anonymous(new FaultyClient());
     private final ApiSettings settings =
@@ -57,11 +47,6 @@ class RelayRulesTest {
                 REFUSED_COMMANDS,
                 Command.class,
                 new RelayedCommands(call, call.cluster(), settings).rules());
-    }
-
-    @Test
-    void everyQueryIsAllowedOrListedAsRefused() {
-        assertRefused(REFUSED_QUERIES, Query.class, new RelayedQueries(call, settings).rules());
     }
 
     private static <T> void assertRefused(String names, Class<T> kind, RelayRules<T> rules) {

@@ -1,4 +1,4 @@
-package io.ashlar.ops.api.resource;
+package io.ashlar.ops.api.route;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

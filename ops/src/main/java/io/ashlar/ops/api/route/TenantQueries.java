@@ -1,5 +1,7 @@
-package io.ashlar.ops.api.resource;
+package io.ashlar.ops.api.route;
 
+import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -21,8 +23,6 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.api.route.Access;
-import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.cluster.EventHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,8 +35,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Answers one query of a token with a prefix, as if no other volumes existed. Where a short page
- * means the end of a list, it reads on until the page is full.
+ * Answers the queries of a token with a prefix, as if no other volumes existed. Where a short page
+ * means the end of a list, it reads on until the page is full. It remembers which volumes are the
+ * token's, so it serves one request, on one thread.
  */
 final class TenantQueries {
     private static final int PAGE = 1000;
@@ -44,40 +45,87 @@ final class TenantQueries {
     /** Up to this many ids are looked up one by one. For more, listing the prefix is cheaper. */
     private static final int MAX_LOOKUPS = Query.ShowVolumeUsage.MAX_VOLUMES;
 
-    private final Call call;
+    private final TokenRow token;
+    private final MetadataClient group;
     private final Map<VolumeId, Boolean> owned = new HashMap<>();
     private boolean listed;
 
-    TenantQueries(Call call) {
-        this.call = call;
+    TenantQueries(TokenRow token, MetadataClient group) {
+        this.token = token;
+        this.group = group;
+    }
+
+    /** Answers a query that the token's role allows. One without a rule here is refused. */
+    Answer answer(Query query) {
+        return switch (query) {
+            case Query.ShowFeatureLevel _, Query.ShowDeletion _ -> group.ask(query);
+            case Query.ShowStatus q -> status(q);
+            case Query.ListServers q -> servers(q);
+            case Query.ShowUsage q -> usage(q);
+            case Query.ReadNews q -> events(q);
+            // ReadNews includes the older events.
+            case Query.ReadOlderNews _, Query.ReadOlderNewsPage _ -> new Answer.News(List.of(), 0);
+            case Query.ListOperations q -> operations(q);
+            case Query.ListVolumes q -> volumes(q);
+            case Query.ListDeletedVolumes q ->
+                    group.ask(
+                            new Query.ListDeletedVolumes(narrow(q.prefix()), q.after(), q.limit()));
+            case Query.ShowVolume q -> volumeByName(q);
+            case Query.ReadVolume q -> about(q.volume(), q);
+            case Query.ReadSnapshot q -> about(q.volume(), q);
+            case Query.ReadIdentity q -> about(q.volume(), q);
+            case Query.ListHostPaths q -> about(q.volume(), q);
+            case Query.ShowConditions q ->
+                    group.ask(new Query.ShowConditions(own(q.volumes()), q.level()));
+            case Query.ListClients q -> group.ask(new Query.ListClients(own(q.volumes())));
+            case Query.ShowContents q -> group.ask(new Query.ShowContents(own(q.volumes())));
+            case Query.ShowCompression q -> group.ask(new Query.ShowCompression(own(q.volumes())));
+            case Query.ShowVolumeUsage q -> group.ask(new Query.ShowVolumeUsage(own(q.volumes())));
+            case Query.WantReconnect q -> named(q.volume(), q);
+            case Query.WantHandover q -> named(q.volume(), q);
+            case Query.ListSnapshots q -> snapshots(q);
+            case Query.AwaitSnapshots q -> snapshotGroup(q);
+            case Query.FindSnapshots q ->
+                    group.ask(
+                            new Query.FindSnapshots(
+                                    narrow(q.prefix()), q.id(), q.after(), q.most()));
+            case Query.ListSchedules q -> snapshotSchedules(q);
+            case Query.ListJobs q -> backupSchedules(q);
+            case Query.ListCalendars q -> calendars(q);
+            case Query.ListDrills q -> drills(q);
+            case Query.ListAppliedSchedules q -> about(q.volume(), q);
+            case Query.ListSelectors _ -> new Answer.Selectors(List.of(), List.of(), false);
+            case Query.ListReplications q -> replications(q);
+            default -> throw Access.refusal(query);
+        };
     }
 
     /** Returns the prefix of the names that have both this prefix and the token's. */
-    String narrow(String wanted) {
-        return ListFilters.prefix(call, wanted)
-                .orElse(call.token().prefix() + "/"); // no name has a slash
+    private String narrow(String wanted) {
+        return overlap(wanted).orElse(token.prefix() + "/"); // no name has a slash
     }
 
-    List<VolumeId> own(List<VolumeId> volumes) {
+    private Optional<String> overlap(String wanted) {
+        return token.covers(wanted)
+                ? Optional.of(wanted)
+                : Optional.of(token.prefix()).filter(own -> own.startsWith(wanted));
+    }
+
+    private List<VolumeId> own(List<VolumeId> volumes) {
         return select(volumes, this::owns);
     }
 
     private boolean owns(VolumeId volume) {
         if (!listed && owned.size() == MAX_LOOKUPS && !owned.containsKey(volume)) {
             listed = true;
-            new VolumePages(this::volumes)
-                    .withRetained()
-                    .all(false)
-                    .volumes()
-                    .forEach(row -> owned.put(row.id(), true));
+            var _ = new VolumePages(this::volumes).withRetained().all(false);
         }
         return owned.computeIfAbsent(
                 volume,
                 _ ->
                         !listed
-                                && call.cluster()
-                                        .findView(new Query.ReadVolume(volume))
-                                        .filter(view -> call.sees(view.volume().name()))
+                                && group.findView(new Query.ReadVolume(volume))
+                                        .filter(view -> token.covers(view.volume().name()))
                                         .isPresent());
     }
 
@@ -90,25 +138,31 @@ final class TenantQueries {
     }
 
     /** Answers a query about one volume. */
-    Answer about(VolumeId volume, Query query) {
+    private Answer about(VolumeId volume, Query query) {
         return owns(volume)
-                ? call.cluster().ask(query)
+                ? group.ask(query)
                 : new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume with id " + volume);
     }
 
+    private Answer named(String volume, Query query) {
+        Access.volume(token, volume);
+        return group.ask(query);
+    }
+
     /** A former name may lead to a volume that has left the prefix. */
-    Answer volumeByName(Query.ShowVolume query) {
-        String name = call.volume(query.name());
-        Answer answer = call.cluster().ask(query);
-        return answer instanceof Answer.Volume(VolumeView view) && !call.sees(view.volume().name())
+    private Answer volumeByName(Query.ShowVolume query) {
+        String name = Access.volume(token, query.name());
+        Answer answer = group.ask(query);
+        return answer instanceof Answer.Volume(VolumeView view)
+                        && !token.covers(view.volume().name())
                 ? new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume '" + name + "'")
                 : answer;
     }
 
-    Answer.Volumes volumes(Query.ListVolumes query) {
+    private Answer.Volumes volumes(Query.ListVolumes query) {
         VolumeSelection wanted = query.selection();
-        return call.cluster()
-                .ask(
+        Answer.Volumes page =
+                group.ask(
                         new Query.ListVolumes(
                                 query.health(),
                                 new VolumeSelection(
@@ -118,6 +172,8 @@ final class TenantQueries {
                                         pageSize(wanted.most())),
                                 query.retained()),
                         Answer.Volumes.class);
+        page.volumes().forEach(row -> owned.put(row.id(), true));
+        return page;
     }
 
     private static int pageSize(int wanted) {
@@ -125,12 +181,12 @@ final class TenantQueries {
     }
 
     /** Tells only the cluster's id. */
-    Answer status(Query.ShowStatus query) {
+    private Answer status(Query.ShowStatus query) {
         if (!query.brief()) {
-            Access.READ_CLUSTER.check(call.token());
+            Access.READ_CLUSTER.check(token);
         }
         return new Answer.Status(
-                call.cluster().clusterId(),
+                group.clusterId(),
                 List.of(),
                 "",
                 0,
@@ -147,8 +203,8 @@ final class TenantQueries {
     /**
      * Tells the servers' addresses, the rates of the token's volumes, and what blocks their copies.
      */
-    Answer servers(Query.ListServers query) {
-        Answer.Servers all = call.cluster().ask(query, Answer.Servers.class);
+    private Answer servers(Query.ListServers query) {
+        Answer.Servers all = group.ask(query, Answer.Servers.class);
         Map<ServerId, ServerReport> reports = new HashMap<>(all.reports());
         reports.replaceAll((_, report) ->
                 new ServerReport(
@@ -156,7 +212,7 @@ final class TenantQueries {
                         List.of(),
                         List.of(),
                         List.of(),
-                        select(report.volumes(), use -> call.sees(use.volume())),
+                        select(report.volumes(), use -> token.covers(use.volume())),
                         report.abilities(),
                         Set.of(),
                         report.load()
@@ -175,7 +231,7 @@ final class TenantQueries {
                 all.problems().stream()
                         .filter(problem ->
                                 problem.is(ProblemKind.COPY_STALLED)
-                                        && call.sees(problem.subject()))
+                                        && token.covers(problem.subject()))
                         .map(problem -> stalledCopy(problem.subject()))
                         .toList());
     }
@@ -188,58 +244,55 @@ final class TenantQueries {
                         .formatted(volume));
     }
 
-    Answer usage(Query.ShowUsage query) {
+    private Answer usage(Query.ShowUsage query) {
         if (!query.deviceClass().isEmpty()) {
-            Access.READ_CLUSTER.check(call.token());
+            Access.READ_CLUSTER.check(token);
         }
         String prefix =
-                ListFilters.prefix(call, query.prefix())
-                        .orElseGet(() -> call.volume(query.prefix()));
+                overlap(query.prefix()).orElseGet(() -> Access.volume(token, query.prefix()));
         Answer.SpaceUsage all =
-                call.cluster()
-                        .ask(
-                                new Query.ShowUsage(prefix, "", query.after(), query.limit()),
-                                Answer.SpaceUsage.class);
+                group.ask(
+                        new Query.ShowUsage(prefix, "", query.after(), query.limit()),
+                        Answer.SpaceUsage.class);
         return new Answer.SpaceUsage(List.of(), all.prefixes(), all.volumes(), all.next());
     }
 
-    Answer events(Query.ReadNews query) {
+    private Answer events(Query.ReadNews query) {
         List<NewsRow> rows = new ArrayList<>();
         Answer.News page =
                 query.from() < 0
-                        ? call.cluster().ask(query, Answer.News.class)
-                        : EventHistory.read(call.cluster(), query.from(), PAGE);
+                        ? group.ask(query, Answer.News.class)
+                        : EventHistory.read(group, query.from(), PAGE);
         while (true) {
             for (NewsRow row : page.rows()) {
                 if (rows.size() == pageSize(query.most())) {
                     return new Answer.News(rows, row.number());
                 }
-                EventVisibility.of(row, call.token()).ifPresent(rows::add);
+                EventVisibility.of(row, token).ifPresent(rows::add);
             }
             if (page.rows().size() < PAGE) {
                 return new Answer.News(rows, page.next());
             }
-            page = EventHistory.read(call.cluster(), page.next(), PAGE);
+            page = EventHistory.read(group, page.next(), PAGE);
         }
     }
 
-    Answer operations(Query.ListOperations query) {
-        long token = call.token().id();
+    private Answer operations(Query.ListOperations query) {
+
         Answer.Operations all =
-                call.cluster()
-                        .ask(new Query.ListOperations(query.id(), token), Answer.Operations.class);
+                group.ask(
+                        new Query.ListOperations(query.id(), token.id()), Answer.Operations.class);
         return new Answer.Operations(
-                select(all.operations(), row -> row.token() == token), false, all.nowMillis());
+                select(all.operations(), row -> row.token() == token.id()), false, all.nowMillis());
     }
 
-    Answer snapshots(Query.ListSnapshots query) {
+    private Answer snapshots(Query.ListSnapshots query) {
         int size = pageSize(query.most());
         List<SnapshotRow> rows = new ArrayList<>();
         Optional<SnapshotKey> after = query.after();
         while (true) {
             List<SnapshotRow> page =
-                    call.cluster()
-                            .ask(
+                    group.ask(
                                     new Query.ListSnapshots(query.name(), after, PAGE),
                                     Answer.Snapshots.class)
                             .snapshots();
@@ -251,22 +304,22 @@ final class TenantQueries {
         }
     }
 
-    Answer snapshotGroup(Query.AwaitSnapshots query) {
+    private Answer snapshotGroup(Query.AwaitSnapshots query) {
         return new Answer.Snapshots(
-                call.cluster().ask(query) instanceof Answer.Snapshots(List<SnapshotRow> rows)
+                group.ask(query) instanceof Answer.Snapshots(List<SnapshotRow> rows)
                         ? select(rows, row -> owns(row.volume()))
                         : List.of());
     }
 
-    Answer.Schedules snapshotSchedules(Query.ListSchedules query) {
+    private Answer.Schedules snapshotSchedules(Query.ListSchedules query) {
         return new Answer.Schedules(
                 select(
-                        call.cluster().ask(query, Answer.Schedules.class).schedules(),
+                        group.ask(query, Answer.Schedules.class).schedules(),
                         row -> ownsAll(row.volumes())));
     }
 
-    Answer.Jobs backupSchedules(Query.ListJobs query) {
-        Answer.Jobs all = call.cluster().ask(query, Answer.Jobs.class);
+    private Answer.Jobs backupSchedules(Query.ListJobs query) {
+        Answer.Jobs all = group.ask(query, Answer.Jobs.class);
         return new Answer.Jobs(
                 select(all.jobs(), row -> ownsAll(row.volumes())),
                 all.runners(),
@@ -274,9 +327,9 @@ final class TenantQueries {
                 all.nowMillis());
     }
 
-    Answer calendars(Query.ListCalendars query) {
+    private Answer calendars(Query.ListCalendars query) {
         Map<Long, ScheduleCalendar> found =
-                new HashMap<>(call.cluster().ask(query, Answer.Calendars.class).bySchedule());
+                new HashMap<>(group.ask(query, Answer.Calendars.class).bySchedule());
         found.keySet()
                 .retainAll(
                         Stream.concat(
@@ -292,12 +345,12 @@ final class TenantQueries {
         return new Answer.Calendars(found);
     }
 
-    Answer drills(Query.ListDrills query) {
+    private Answer drills(Query.ListDrills query) {
         Set<Long> schedules =
                 backupSchedules(new Query.ListJobs(List.of())).jobs().stream()
                         .map(JobRow::id)
                         .collect(Collectors.toSet());
-        List<DrillRow> all = call.cluster().ask(query, Answer.Drills.class).drills();
+        List<DrillRow> all = group.ask(query, Answer.Drills.class).drills();
         List<DrillRow> shown = new ArrayList<>(select(all, row -> schedules.contains(row.job())));
         if (query.jobs().isEmpty() && shown.size() < all.size()) {
             shown.add(activity(all));
@@ -322,19 +375,18 @@ final class TenantQueries {
                 Optional.empty());
     }
 
-    Answer replications(Query.ListReplications query) {
+    private Answer replications(Query.ListReplications query) {
         Answer.Replications page =
-                call.cluster()
-                        .ask(
-                                new Query.ListReplications(
-                                        narrow(query.prefix()), query.after(), query.most()),
-                                Answer.Replications.class);
+                group.ask(
+                        new Query.ListReplications(
+                                narrow(query.prefix()), query.after(), query.most()),
+                        Answer.Replications.class);
         return new Answer.Replications(
                 select(
                         page.groups(),
-                        group ->
-                                group.members().stream()
-                                        .allMatch(member -> call.sees(member.name()))),
+                        found ->
+                                found.members().stream()
+                                        .allMatch(member -> token.covers(member.name()))),
                 page.next(),
                 page.cluster(),
                 page.nowMillis());
