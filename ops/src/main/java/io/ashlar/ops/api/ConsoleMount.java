@@ -9,7 +9,6 @@ import io.ashlar.ops.api.http.Request;
 import io.ashlar.ops.api.http.Response;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.console.ConsoleSite;
-import io.ashlar.ops.console.Content;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +39,7 @@ final class ConsoleMount {
                     new Response(302, Map.of("Location", "console/"), ByteBuffer.allocate(0)));
         }
         return covers(request)
-                ? site.file(inside(request)).map(content -> response(request, content))
+                ? site.file(inside(request)).map(content -> content.response(200, request))
                 : Optional.empty();
     }
 
@@ -57,23 +56,11 @@ final class ConsoleMount {
         Access.READ_CLUSTER.check(token);
         return site.data(inside(request))
                 .map(content ->
-                        response(request, content).with(Map.of("Cache-Control", "no-store")))
+                        content.response(200, request).with(Map.of("Cache-Control", "no-store")))
                 .orElseThrow(() -> new StorageException(ErrorCode.NOT_FOUND, "not found"));
     }
 
     private static String inside(Request request) {
         return request.path().substring(ROOT.length());
-    }
-
-    private static Response response(Request request, Content content) {
-        boolean zipped =
-                request.header("Accept-Encoding").filter(all -> all.contains("gzip")).isPresent();
-        Response response =
-                request.header("If-None-Match").filter(content.tag()::equals).isPresent()
-                        ? new Response(304, Map.of(), ByteBuffer.allocate(0))
-                        : Response.of(200, content.type(), content.bytes(zipped))
-                                .with(zipped ? Map.of("Content-Encoding", "gzip") : Map.of());
-        return response.with(ConsoleSite.HEADERS)
-                .with(Map.of("ETag", content.tag(), "Vary", "Accept-Encoding"));
     }
 }

@@ -12,14 +12,11 @@ import io.ashlar.ops.api.resource.Routes;
 import io.ashlar.ops.api.route.Caller;
 import io.ashlar.ops.api.route.Router;
 import io.ashlar.ops.api.route.TokenClient;
-import io.netty.handler.codec.http.QueryStringDecoder;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -44,7 +41,7 @@ final class AnonymousApi {
 
     private static final int MAX_CACHED = 16;
 
-    record Result(int status, Content content) {
+    private record Result(int status, Content content) {
         static Result of(Response response) {
             byte[] body = new byte[response.body().remaining()];
             response.body().get(body);
@@ -55,7 +52,7 @@ final class AnonymousApi {
     private final Router router;
     private final Caller caller;
     private final Semaphore running = new Semaphore(ClusterWatch.MAX_SEARCHES, true);
-    private final RecentQueries<URI, Result> answers =
+    private final RecentQueries<Request, Result> answers =
             new RecentQueries<>(
                     MAX_CACHED,
                     target -> new CachedQuery<>(() -> Result.of(serve(target)), System::nanoTime));
@@ -78,18 +75,19 @@ final class AnonymousApi {
     }
 
     /** Answers a GET request. May block. */
-    Result get(URI target) {
-        return answers.get(target);
+    Response answer(Request request) {
+        Result result =
+                answers.get(
+                        new Request(
+                                "GET",
+                                request.path(),
+                                request.query(),
+                                Map.of(),
+                                ByteBuffer.allocate(0)));
+        return result.content.response(result.status, request);
     }
 
-    private Response serve(URI target) {
-        Request request =
-                new Request(
-                        "GET",
-                        target.getRawPath(),
-                        new TreeMap<>(new QueryStringDecoder(target).parameters()),
-                        Map.of(),
-                        ByteBuffer.allocate(0));
+    private Response serve(Request request) {
         running.acquireUninterruptibly();
         try {
             Reply reply = new Reply();

@@ -29,7 +29,7 @@ public final class ConsoleSite {
      * The headers of every response. They allow only the page's own scripts to run, even if a
      * displayed name contains HTML.
      */
-    public static final Map<String, String> HEADERS =
+    static final Map<String, String> HEADERS =
             Map.of(
                     "Content-Security-Policy",
                     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"

@@ -2,6 +2,10 @@ package io.ashlar.ops.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.ops.api.http.Request;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import io.ashlar.ops.api.http.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,19 +34,22 @@ public final class Content {
         return new Content("application/json", text.getBytes(UTF_8));
     }
 
-    /** The value of the Content-Type header. */
-    public String type() {
-        return type;
-    }
-
-    /** The ETag, which lets browsers skip unchanged content. */
-    public String tag() {
-        return tag;
-    }
-
     /** The body, which the caller must not modify. */
-    public byte[] bytes(boolean zipped) {
+    byte[] bytes(boolean zipped) {
         return zipped ? compressed : bytes;
+    }
+
+    /** Returns the response to a request, without a body if the browser has this content. */
+    public Response response(int status, Request request) {
+        boolean zipped =
+                request.header("Accept-Encoding").filter(all -> all.contains("gzip")).isPresent();
+        Response response =
+                status == 200 && request.header("If-None-Match").filter(tag::equals).isPresent()
+                        ? new Response(304, Map.of(), ByteBuffer.allocate(0))
+                        : Response.of(status, type, bytes(zipped))
+                                .with(zipped ? Map.of("Content-Encoding", "gzip") : Map.of());
+        return response.with(ConsoleSite.HEADERS)
+                .with(Map.of("ETag", tag, "Vary", "Accept-Encoding"));
     }
 
     private static byte[] compress(byte[] bytes) {

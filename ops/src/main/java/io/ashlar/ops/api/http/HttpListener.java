@@ -73,11 +73,24 @@ public final class HttpListener implements AutoCloseable {
             Optional<TlsFiles> cluster,
             HttpLimits limits,
             BiConsumer<Request, Responder> handler) {
+        this(
+                requireSecure(listen, certificate.isPresent()),
+                certificate.map(own -> context(own, cluster)),
+                handler,
+                limits);
+    }
+
+    private HttpListener(
+            HostPort listen,
+            Optional<SslContext> tls,
+            BiConsumer<Request, Responder> handler,
+            HttpLimits limits) {
+        this.tls = tls;
         this.limits = limits;
         this.handler = handler;
         this.table = new ConnectionTable(limits.connections());
         try {
-            this.tls = certificate.map(own -> context(own, cluster));
+
             this.listener = bind(listen);
         } catch (StorageException e) {
             var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
@@ -86,6 +99,19 @@ public final class HttpListener implements AutoCloseable {
         this.address =
                 new HostPort(
                         listen.host(), ((InetSocketAddress) listener.localAddress()).getPort());
+    }
+
+    /** Listens for plain HTTP on any address, for a handler that takes no token. */
+    public static HttpListener anonymous(HostPort listen, BiConsumer<Request, Responder> handler) {
+        return new HttpListener(listen, Optional.empty(), handler, HttpLimits.DEFAULT);
+    }
+
+    private static HostPort requireSecure(HostPort listen, boolean https) {
+        refusal(listen, https)
+                .ifPresent(reason -> {
+                    throw new StorageException(ErrorCode.INVALID, reason);
+                });
+        return listen;
     }
 
     private static SslContext context(ServerCertificate certificate, Optional<TlsFiles> cluster) {
@@ -116,10 +142,7 @@ public final class HttpListener implements AutoCloseable {
     }
 
     private Channel bind(HostPort listen) {
-        refusal(listen, tls.isPresent())
-                .ifPresent(reason -> {
-                    throw new StorageException(ErrorCode.INVALID, reason);
-                });
+
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(loop)
@@ -165,6 +188,11 @@ public final class HttpListener implements AutoCloseable {
                                         .setMaxInitialLineLength(limits.headerBytes())
                                         .setMaxHeaderSize(limits.headerBytes())),
                         connection);
+    }
+
+    /** The address with the port that is bound. */
+    public HostPort address() {
+        return address;
     }
 
     /** The base URL, without a final slash. */
