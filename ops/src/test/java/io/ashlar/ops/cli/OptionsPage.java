@@ -5,9 +5,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,7 +24,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
  * Generates {@code ops/docs/reference/options.md} from the picocli model and the launcher's header
- * comment.
+ * comment. Each option is described once, however many commands have it.
  */
 public final class OptionsPage {
 
@@ -26,16 +32,11 @@ public final class OptionsPage {
             """
             # Commands and options
 
-            This page is generated from the commands, and a test keeps it current. To regenerate it:
-
-            ```
-            mvn -Pquick -pl ops -am test -Dtest=OptionsPageTest -Dsurefire.failIfNoSpecifiedTests=false; cp ops/target/options.md ops/docs/reference/
-            ```
+            This page is generated from the commands. Each command prints the same descriptions with `--help`.
 
             - SIZE is a number of bytes, with an optional unit: `512MiB`, `2GiB`, `1TiB`. A rate is a SIZE per second.
             - PERIOD is a whole number with a unit: `30s`, `5min`, `1h`, `1d`, `1w`. A DURATION may also be 0, or a number of seconds without a unit.
-            - A default of "required" means that the command does not run without the option.
-            - A long operation accepts `--wait` and `--no-wait`. If the cluster does the work, `--timeout` limits the wait, and implies `--wait`.
+            - Every command with `--wait` also accepts `--no-wait`. If the cluster does the work, `--timeout` limits the wait, and implies `--wait`.
               After it, the exit code is 1 and the work continues, except that `snapshot create` keeps no snapshot.
             - If the command itself does the work, as in `backup restore`, `--no-wait` leaves it to a background process, and prints a temporary
               directory. That gets the files `output`, `errors` and finally `exit-code`. The process ends with its container or systemd unit.
@@ -50,15 +51,27 @@ public final class OptionsPage {
     /** Matches an environment variable in the launcher's header comment. */
     private static final Pattern VARIABLE = Pattern.compile("#   ([A-Z0-9_]{4,}) +(.*)");
 
+    /** An option that this many commands have is described before the commands. */
+    private static final int SHARED_BY = 3;
+
+    /** An option as the page describes it. Commands share it if all of this is equal. */
+    private record Option(String name, String synopsis, String description) {}
+
     private final StringBuilder page = new StringBuilder(HEAD);
+    private final Set<Option> shared = new LinkedHashSet<>();
+
+    /** The command under which each of the other options is described. */
+    private final Map<Option, CommandSpec> describedUnder = new HashMap<>();
 
     private OptionsPage() {}
 
     static String text() {
         OptionsPage page = new OptionsPage();
         CommandLine ashlar = ashlar();
-        page.section("Every command", "", ashlar.getCommandSpec(), option -> !option.hidden());
-        page.subcommands(ashlar);
+        List<CommandSpec> commands = subcommands(ashlar).toList();
+        page.globalOptions(ashlar.getCommandSpec());
+        page.sharedOptions(commands);
+        commands.forEach(page::command);
         page.variables();
         return page.page.toString();
     }
@@ -71,19 +84,76 @@ public final class OptionsPage {
         return CommandRunner.commands(arguments).setInterpolateVariables(false);
     }
 
-    private void subcommands(CommandLine parent) {
-        Set<CommandLine> commands = new LinkedHashSet<>(parent.getSubcommands().values());
-        for (CommandLine command : commands) {
-            CommandSpec spec = command.getCommandSpec();
-            if (!spec.usageMessage().hidden() && !spec.name().equals("help")) {
-                section(
-                        spec.qualifiedName() + arguments(spec),
-                        String.join(" ", spec.usageMessage().description()),
-                        spec,
-                        OptionsPage::own);
-                subcommands(command);
+    private static Stream<CommandSpec> subcommands(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .distinct()
+                .filter(command -> !command.getCommandSpec().usageMessage().hidden())
+                .filter(command -> !command.getCommandName().equals("help"))
+                .flatMap(command ->
+                        Stream.concat(Stream.of(command.getCommandSpec()), subcommands(command)));
+    }
+
+    private void globalOptions(CommandSpec ashlar) {
+        page.append("## Every command\n\n");
+        ConfigCommands.inOrder(ashlar).stream()
+                .filter(option -> !option.hidden())
+                .map(OptionsPage::describe)
+                .forEach(this::item);
+    }
+
+    /** Of several options with one name, only the one that most commands have can be shared. */
+    private void sharedOptions(List<CommandSpec> commands) {
+        page.append("\n## Shared options\n\nEach command below names those that it accepts.\n\n");
+        List<Option> all = commands.stream().flatMap(OptionsPage::options).toList();
+        for (Option option : all) {
+            int uses = Collections.frequency(all, option);
+            long namesakes =
+                    all.stream().filter(other -> other.name().equals(option.name())).count();
+            if (uses >= SHARED_BY && 2L * uses > namesakes && shared.add(option)) {
+                item(option);
             }
         }
+    }
+
+    private void command(CommandSpec command) {
+        List<Option> options = options(command).toList();
+        if (options.isEmpty() && !command.subcommands().isEmpty()) {
+            return;
+        }
+        page.append("\n## %s%s\n\n".formatted(command.qualifiedName(), arguments(command)));
+        page.append(plain(String.join(" ", command.usageMessage().description()))).append('\n');
+        if (!options.isEmpty()) {
+            page.append('\n');
+        }
+        Map<String, List<String>> elsewhere = new LinkedHashMap<>();
+        for (Option option : options) {
+            placeOf(option, command)
+                    .ifPresentOrElse(
+                            place ->
+                                    elsewhere
+                                            .computeIfAbsent(place, _ -> new ArrayList<>())
+                                            .add(option.name()),
+                            () -> item(option));
+        }
+        elsewhere.forEach((place, names) ->
+                page.append("- %s: `%s`.\n".formatted(place, String.join("`, `", names))));
+    }
+
+    /** Returns where the page has described an option, or nothing if this command is the first. */
+    private Optional<String> placeOf(Option option, CommandSpec command) {
+        if (shared.contains(option)) {
+            return Optional.of("Shared");
+        }
+        return Optional.ofNullable(describedUnder.putIfAbsent(option, command))
+                .map(first ->
+                        "As for `" + first.qualifiedName().substring("ashlar ".length()) + "`");
+    }
+
+    /** The page's introduction describes {@code --no-wait}. */
+    private static Stream<Option> options(CommandSpec command) {
+        return ConfigCommands.inOrder(command).stream()
+                .filter(option -> own(option) && !option.longestName().equals("--no-wait"))
+                .map(OptionsPage::describe);
     }
 
     /** Returns whether an option is visible and specific to its command. */
@@ -102,26 +172,14 @@ public final class OptionsPage {
                 .collect(Collectors.joining());
     }
 
-    private void section(
-            String title, String description, CommandSpec spec, Predicate<OptionSpec> shown) {
-        page.append("## ").append(title).append("\n\n");
-        if (!description.isEmpty()) {
-            page.append(cell(description)).append("\n\n");
-        }
-        List<OptionSpec> options = ConfigCommands.inOrder(spec).stream().filter(shown).toList();
-        if (!options.isEmpty()) {
-            page.append("| option | default | description |\n|---|---|---|\n");
-            options.forEach(this::row);
-            page.append('\n');
-        }
-    }
-
     /** Strips the picocli variable that wraps the names of the help and version options. */
-    private static String names(OptionSpec option) {
-        return String.join("`, `", option.names()).replaceAll("\\$\\{[^:]*:-([^}]*)}", "$1");
+    static List<String> names(OptionSpec option) {
+        return Stream.of(option.names())
+                .map(name -> name.replaceAll("\\$\\{[^:]*:-([^}]*)}", "$1"))
+                .toList();
     }
 
-    private void row(OptionSpec option) {
+    private static Option describe(OptionSpec option) {
         String fallback = option.defaultValue() == null ? "" : option.defaultValue();
         String what = String.join(" ", option.description()).replace("${DEFAULT-VALUE}", fallback);
         if (option.completionCandidates() != null) {
@@ -132,35 +190,39 @@ public final class OptionsPage {
         }
         Matcher named = NAMED_DEFAULT.matcher(what);
         if (named.matches()) {
-            what = named.group(1) + ".";
-            fallback = named.group(2);
-        } else {
-            fallback = option.required() ? "required" : "";
+            what = "%s. Default: %s.".formatted(named.group(1), named.group(2));
+        } else if (option.required()) {
+            what += " Required.";
         }
         String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
-        page.append(
-                "| `%s%s` | %s | %s |\n"
-                        .formatted(names(option), cell(value), cell(fallback), cell(what)));
+        return new Option(
+                option.longestName(), String.join("`, `", names(option)) + value, plain(what));
     }
 
-    private static String cell(String text) {
+    private void item(Option option) {
+        item(option.synopsis(), option.description());
+    }
+
+    private void item(String term, String description) {
+        page.append("- `%s`: %s\n".formatted(term, description));
+    }
+
+    private static String plain(String text) {
         return text.replace("${sys:user.home}", "~")
                 .replace("${sys:user.name}", "the current user")
-                .replace("|", "\\|")
-                .strip()
-                .replaceFirst("^", text.startsWith(" ") ? " " : "");
+                .strip();
     }
 
     private void variables() {
-        page.append("## Environment\n\n| variable | description |\n|---|---|\n");
-        page.append("| `ASHLAR_TLS` | the directory of the certificates, as for `--tls` |\n");
-        page.append("| `ASHLAR_LOGIN` | the file in which `ashlar login` saves the token |\n");
-        page.append("| `ASHLAR_TOKEN` | the token that `ashlar login` saves |\n");
+        page.append("\n## Environment\n\n");
+        item("ASHLAR_TLS", "the directory of the certificates, as for `--tls`");
+        item("ASHLAR_LOGIN", "the file in which `ashlar login` saves the token");
+        item("ASHLAR_TOKEN", "the token that `ashlar login` saves");
         try {
             for (String line : Files.readAllLines(Path.of("bin", "ashlar"))) {
                 Matcher variable = VARIABLE.matcher(line);
                 if (variable.matches()) {
-                    page.append("| `%s` | %s |\n".formatted(variable.group(1), variable.group(2)));
+                    item(variable.group(1), variable.group(2));
                 }
             }
         } catch (IOException e) {
