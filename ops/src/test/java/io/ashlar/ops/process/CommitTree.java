@@ -16,6 +16,13 @@ final class CommitTree {
      * @param what {@code launcher} or {@code package}
      */
     static Path built(String what, String commit) {
+        require(commit);
+        Program.run(LIMIT, "src/test/sh/build-commit", what, commit);
+        return Path.of("target", "released", commit).toAbsolutePath();
+    }
+
+    /** Requires a commit to be in this clone. */
+    static void require(String commit) {
         Program.require("git", "git");
         String there = "git cat-file -e " + commit + "^{commit} 2>&1 || echo missing";
         Program.require(
@@ -24,7 +31,5 @@ final class CommitTree {
                         + commit
                         + " is missing in this clone: run 'git fetch --unshallow', or clone it"
                         + " whole");
-        Program.run(LIMIT, "src/test/sh/build-commit", what, commit);
-        return Path.of("target", "released", commit).toAbsolutePath();
     }
 }
