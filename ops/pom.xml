@@ -32,10 +32,8 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Loaded through ServiceLoader. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-grpc</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -13,12 +13,16 @@
 
   <artifactId>ashlar-grpc</artifactId>
   <name>Ashlar gRPC</name>
-  <description>gRPC over unix sockets for the CSI driver, with its libraries.</description>
+  <description>The messages of the CSI specification, and a gRPC server on a Unix socket.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -43,4 +47,20 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

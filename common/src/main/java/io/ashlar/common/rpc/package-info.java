@@ -1,7 +1,4 @@
-/**
- * Interfaces for gRPC calls between processes on one machine. The implementation is loaded as a
- * service, so that only its module depends on the gRPC libraries.
- */
+/** How a gRPC call fails. */
 @NullMarked
 package io.ashlar.common.rpc;
 

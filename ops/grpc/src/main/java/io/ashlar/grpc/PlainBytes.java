@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /** A marshaller that passes messages as raw bytes, leaving their decoding to the service. */
-enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
+public enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
     INSTANCE;
 
     @Override
@@ -24,7 +24,8 @@ enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
         }
     }
 
-    static MethodDescriptor<byte[], byte[]> method(String name, MethodDescriptor.MethodType type) {
+    public static MethodDescriptor<byte[], byte[]> method(
+            String name, MethodDescriptor.MethodType type) {
         return MethodDescriptor.newBuilder(INSTANCE, INSTANCE)
                 .setType(type)
                 .setFullMethodName(name)

@@ -1,8 +1,14 @@
 package io.ashlar.grpc;
 
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.error.ErrorCode;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import java.util.function.Consumer;
+import java.nio.file.Files;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Rpc;
+
 import io.grpc.Context;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor.MethodType;
@@ -31,7 +37,21 @@ import org.slf4j.LoggerFactory;
  * A gRPC server on a Unix domain socket. Each call runs on a platform thread, because calls block
  * in native code, where virtual threads would occupy all carriers and stall every other call.
  */
-final class UnixServer implements Rpc.Server {
+public final class UnixServer implements AutoCloseable {
+
+    /** Handles calls concurrently, each on its own thread. */
+    @FunctionalInterface
+    public interface Service {
+        /**
+         * Handles a call.
+         *
+         * @param method the full name, as {@code package.Service/Method}
+         * @param responses receives the responses in order; it may block, and throws if the caller
+         *     has gone
+         * @throws CallFailure the error that ends the call, possibly after some responses
+         */
+        void stream(String method, byte[] request, Consumer<byte[]> responses);
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(UnixServer.class);
     private static final long SHUTDOWN_SECONDS = 5;
@@ -47,8 +67,13 @@ final class UnixServer implements Rpc.Server {
         this.server = server;
     }
 
-    static UnixServer start(Path socket, Rpc.Service service) throws IOException {
-        EventLoopGroup loop = GrpcCalls.loop();
+    /**
+     * Listens on a socket, and replaces a stale socket file.
+     *
+     * @throws StorageException if the socket cannot be bound
+     */
+    public static UnixServer start(Path socket, Service service) {
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         ExecutorService threads =
                 Executors.newCachedThreadPool(
                         Thread.ofPlatform().daemon().name("grpc-call-", 0).factory());
@@ -62,11 +87,14 @@ final class UnixServer implements Rpc.Server {
                         .fallbackHandlerRegistry(new AnyMethod(service))
                         .build();
         try {
+            Files.createDirectories(socket.toAbsolutePath().getParent());
+            Files.deleteIfExists(socket);
             server.start();
         } catch (IOException e) {
             threads.close();
-            GrpcCalls.end(loop);
-            throw e;
+            end(loop);
+            throw new StorageException(
+                    ErrorCode.IO, "cannot listen on " + socket + ": " + e.getMessage(), e);
         }
         return new UnixServer(loop, threads, server);
     }
@@ -74,9 +102,9 @@ final class UnixServer implements Rpc.Server {
     /** Routes every method name to the service, which rejects unknown ones. */
     private static final class AnyMethod extends HandlerRegistry {
 
-        private final Rpc.Service service;
+        private final Service service;
 
-        AnyMethod(Rpc.Service service) {
+        AnyMethod(Service service) {
             this.service = service;
         }
 
@@ -128,6 +156,7 @@ final class UnixServer implements Rpc.Server {
         }
     }
 
+    /** Waits briefly for calls in flight. */
     @Override
     public void close() {
         server.shutdown();
@@ -140,6 +169,10 @@ final class UnixServer implements Rpc.Server {
             Thread.currentThread().interrupt();
         }
         threads.shutdownNow();
-        GrpcCalls.end(loop);
+        end(loop);
+    }
+
+    private static void end(EventLoopGroup loop) {
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

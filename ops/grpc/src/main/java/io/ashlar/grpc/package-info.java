@@ -1,6 +1,6 @@
 /**
- * The gRPC transport of the CSI driver, over Unix domain sockets. It is a separate module that is
- * loaded as a service, so no other code depends on the gRPC libraries.
+ * The gRPC server of the CSI driver, on a Unix domain socket. This module also generates the
+ * messages of the CSI specification.
  */
 @NullMarked
 package io.ashlar.grpc;

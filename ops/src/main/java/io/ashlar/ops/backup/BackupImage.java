@@ -8,7 +8,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.metadata.model.MissingData;
-import io.ashlar.ops.csi.message.Volume.Range;
+
 import io.ashlar.ops.source.SourceImage;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.rpc.Rpc;
+
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.csi.CsiCluster;
@@ -15,7 +15,6 @@ import io.ashlar.ops.csi.node.NodeKey;
 import io.ashlar.ops.daemon.Daemon;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -143,18 +142,15 @@ final class CsiCommand implements Runnable {
         if (resolved.nvmeAuth() != NodeKey.Mode.OFF && way != Way.NVME) {
             throw invalid("--nvme-auth needs --attach nvme");
         }
-        Rpc rpc =
-                ServiceLoader.load(Rpc.class)
-                        .findFirst()
-                        .orElseThrow(() -> invalid("this installation has no gRPC"));
+
         Driver.NodeOptions options =
                 new Driver.NodeOptions(
                         node.orElse(""), zone, way, maxVolumes, stateDirectory, cgroupRoot);
         Supplier<MasterKeys> keys = () -> masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
         try (MetadataClient metadata = session.lazyClient()) {
             CsiCluster cluster = new CsiCluster(metadata, session::tls);
-            Driver driver =
-                    Driver.start(rpc, socket, cluster, keys, mode, topology, options, resolved);
+            Driver driver = Driver.start(cluster, keys, mode, topology, options, resolved);
+            driver.listen(socket);
             Daemon.serve("CSI driver at " + socket, readyFile, driver);
         }
     }

@@ -1,11 +1,13 @@
 package io.ashlar.ops.csi;
 
+import csi.v1.Csi.ControllerGetCapabilitiesRequest;
+import io.ashlar.grpc.UnixServer;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.rpc.Rpc;
+
 import io.ashlar.ops.csi.claim.ClaimMonitor;
 import io.ashlar.ops.csi.claim.Claims;
 import io.ashlar.ops.csi.claim.EarlierBackups;
@@ -18,7 +20,6 @@ import io.ashlar.ops.csi.controller.SnapshotMetadata;
 import io.ashlar.ops.csi.controller.Snapshots;
 import io.ashlar.ops.csi.controller.VolumeReplication;
 import io.ashlar.ops.csi.controller.Volumes;
-import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import io.ashlar.ops.csi.node.Cgroups;
 import io.ashlar.ops.csi.node.Disks;
 import io.ashlar.ops.csi.node.FuseDisks;
@@ -101,13 +102,14 @@ public final class Driver implements AutoCloseable {
         }
     }
 
-    private final Rpc.Server server;
+    private final Methods methods;
     private final Optional<Disks> disks;
     private final List<Runnable> backgroundStops;
+    private Optional<UnixServer> server = Optional.empty();
 
-    private Driver(Rpc.Server server, Optional<Disks> disks, List<Runnable> backgroundStops) {
+    private Driver(Methods methods, Optional<Disks> disks, List<Runnable> backgroundStops) {
         this.backgroundStops = backgroundStops;
-        this.server = server;
+        this.methods = methods;
         this.disks = disks;
     }
 
@@ -117,41 +119,12 @@ public final class Driver implements AutoCloseable {
     }
 
     /**
-     * Starts the driver, which serves until it is closed.
+     * Starts the background work of the driver, which runs until it is closed.
      *
-     * @param keys the master keys that wrap the keys of new encrypted volumes
+     * @param keys asked for the master keys whenever an encrypted volume is created
      * @param topology whether to report zones to Kubernetes
      */
     public static Driver start(
-            Rpc rpc,
-            Path socket,
-            Cluster cluster,
-            MasterKeys keys,
-            Mode mode,
-            boolean topology,
-            NodeOptions options) {
-        return start(rpc, socket, cluster, () -> keys, mode, topology, options);
-    }
-
-    /**
-     * Like the other {@code start}, but asks for the master keys whenever it creates an encrypted
-     * volume.
-     */
-    public static Driver start(
-            Rpc rpc,
-            Path socket,
-            Cluster cluster,
-            Supplier<MasterKeys> keys,
-            Mode mode,
-            boolean topology,
-            NodeOptions options) {
-        return start(rpc, socket, cluster, keys, mode, topology, options, DriverOptions.NONE);
-    }
-
-    /** Like the other {@code start}, with the options for claims, backups and trims. */
-    public static Driver start(
-            Rpc rpc,
-            Path socket,
             Cluster cluster,
             Supplier<MasterKeys> keys,
             Mode mode,
@@ -180,8 +153,7 @@ public final class Driver implements AutoCloseable {
             new Listing(cluster).addTo(methods);
             new VolumeReplication(cluster, locks).addTo(methods);
             methods.add(
-                    "Controller/ControllerGetCapabilities",
-                    Nothing.class,
+                    ControllerGetCapabilitiesRequest.parser(),
                     _ -> ServiceCapabilities.ofController());
         }
         Optional<Disks> disks = Optional.empty();
@@ -235,7 +207,16 @@ public final class Driver implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("heartbeats").start(heartbeats::repeat)
                             ::interrupt);
         }
-        return new Driver(rpc.serve(socket, methods), disks, stops);
+        return new Driver(methods, disks, stops);
+    }
+
+    public Methods methods() {
+        return methods;
+    }
+
+    /** Serves the methods on a socket until the driver is closed. */
+    public void listen(Path socket) {
+        server = Optional.of(UnixServer.start(socket, methods));
     }
 
     private static Claims claims(
@@ -323,7 +304,7 @@ public final class Driver implements AutoCloseable {
     /** Stops serving. Attached volumes stay attached. */
     @Override
     public void close() {
-        server.close();
+        server.ifPresent(UnixServer::close);
         backgroundStops.forEach(Runnable::run);
         disks.ifPresent(Disks::close);
     }

@@ -1,31 +1,71 @@
 package io.ashlar.ops.csi;
 
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
-import io.ashlar.ops.csi.message.Volume;
-import java.util.List;
+import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
+import csi.v1.Csi.VolumeCapability.BlockVolume;
+import csi.v1.Csi.VolumeCapability.MountVolume;
+import com.google.protobuf.Parser;
+import csi.v1.Csi.CapacityRange;
+import csi.v1.Csi.VolumeCapability;
+import csi.v1.Csi.VolumeContentSource;
+import csi.v1.Csi.CreateVolumeRequest;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Map;
 import java.util.Optional;
 
-/** Requests for a raw block volume with one writer. */
+/** Builds the common parts of CSI requests, and parses responses. */
 public final class CsiRequests {
 
-    public static final Capability BLOCK =
-            new Capability(
-                    Optional.of(new Capability.Block()),
-                    Optional.empty(),
-                    Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
+    /** A raw block volume with one writer. */
+    public static final VolumeCapability BLOCK = block(Mode.SINGLE_NODE_WRITER);
 
     private CsiRequests() {}
 
-    public static CreateVolume create(
+    public static VolumeCapability block(Mode mode) {
+        return withMode(mode).setBlock(BlockVolume.getDefaultInstance()).build();
+    }
+
+    public static VolumeCapability mounted(Mode mode, String type) {
+        return withMode(mode).setMount(MountVolume.newBuilder().setFsType(type)).build();
+    }
+
+    public static VolumeCapability.Builder withMode(Mode mode) {
+        return VolumeCapability.newBuilder()
+                .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode));
+    }
+
+    public static VolumeContentSource ofVolume(String id) {
+        return VolumeContentSource.newBuilder()
+                .setVolume(VolumeContentSource.VolumeSource.newBuilder().setVolumeId(id))
+                .build();
+    }
+
+    public static VolumeContentSource ofSnapshot(String id) {
+        return VolumeContentSource.newBuilder()
+                .setSnapshot(VolumeContentSource.SnapshotSource.newBuilder().setSnapshotId(id))
+                .build();
+    }
+
+    /** A request for a {@link #BLOCK} volume. */
+    public static CreateVolumeRequest create(
             String name,
             long bytes,
             Map<String, String> parameters,
-            Optional<Volume.Source> source) {
-        Optional<Volume.Range> size = Optional.of(new Volume.Range(bytes, 0));
-        return new CreateVolume(
-                name, size, List.of(BLOCK), parameters, source, Optional.empty(), Map.of());
+            Optional<VolumeContentSource> source) {
+        var request =
+                CreateVolumeRequest.newBuilder()
+                        .setName(name)
+                        .setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(bytes))
+                        .addVolumeCapabilities(BLOCK)
+                        .putAllParameters(parameters);
+        source.ifPresent(request::setVolumeContentSource);
+        return request.build();
+    }
+
+    public static <A> A parse(Parser<A> type, byte[] response) {
+        try {
+            return type.parseFrom(response);
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
     }
 }

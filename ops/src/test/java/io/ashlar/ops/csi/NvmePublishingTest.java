@@ -1,5 +1,9 @@
 package io.ashlar.ops.csi;
 
+import csi.v1.Csi.ControllerServiceCapability;
+import csi.v1.Csi.ControllerUnpublishVolumeRequest;
+import csi.v1.Csi.ControllerPublishVolumeResponse;
+import csi.v1.Csi.ControllerPublishVolumeRequest;
 import static io.ashlar.ops.csi.CsiRequests.BLOCK;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,11 +22,6 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.ops.action.volume.VolumePublication;
 import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.LostNode;
-import io.ashlar.ops.csi.message.ControllerCalls.Ability;
-import io.ashlar.ops.csi.message.ControllerCalls.Publish;
-import io.ashlar.ops.csi.message.ControllerCalls.Published;
-import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
-import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.csi.node.NvmeNotes;
 import io.ashlar.ops.csi.publish.NvmePublications;
 import io.ashlar.ops.csi.publish.NvmeTarget;
@@ -69,15 +68,25 @@ class NvmePublishingTest {
     private Map<String, String> publish(String volume, String node) {
 
         byte[] request =
-                Messages.encode(new Publish(volume, node, Optional.of(BLOCK), false, Map.of()));
+                ControllerPublishVolumeRequest.newBuilder()
+                        .setVolumeId(volume)
+                        .setNodeId(node)
+                        .setVolumeCapability(BLOCK)
+                        .build()
+                        .toByteArray();
         byte[] response = methods.call("csi.v1.Controller/ControllerPublishVolume", request);
-        return Messages.decode(Published.class, response).context();
+        return CsiRequests.parse(ControllerPublishVolumeResponse.parser(), response)
+                .getPublishContextMap();
     }
 
     private void unpublish(String node) {
         methods.call(
                 "csi.v1.Controller/ControllerUnpublishVolume",
-                Messages.encode(new Unpublish("data", node)));
+                ControllerUnpublishVolumeRequest.newBuilder()
+                        .setVolumeId("data")
+                        .setNodeId(node)
+                        .build()
+                        .toByteArray());
     }
 
     private Status refusal(String volume, String node) {
@@ -135,11 +144,14 @@ class NvmePublishingTest {
 
     @Test
     void theAttacherIsNotAskedToRestorePublications() {
-        int listVolumesPublishedNodes = 10;
+
         assertFalse(
-                ServiceCapabilities.ofController()
-                        .abilities()
-                        .contains(Ability.of(listVolumesPublishedNodes)));
+                ServiceCapabilities.ofController().getCapabilitiesList().stream()
+                        .anyMatch(each ->
+                                each.getRpc().getType()
+                                        == ControllerServiceCapability.RPC
+                                                .Type
+                                                .LIST_VOLUMES_PUBLISHED_NODES));
     }
 
     @Test

@@ -1,21 +1,18 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.ops.csi.CsiRequests;
+import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
+import io.ashlar.ops.csi.UnixClient;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Rpc;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.Capability.Access;
-import io.ashlar.ops.csi.message.Messages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.ServiceLoader;
 
 /** A CSI driver in its own process, and a gRPC client connected to its socket. */
 final class CsiDriver implements AutoCloseable {
@@ -24,9 +21,9 @@ final class CsiDriver implements AutoCloseable {
 
     private final Path directory;
     private final Program process;
-    private final Rpc.Client client;
+    private final UnixClient client;
 
-    private CsiDriver(Path directory, Program process, Rpc.Client client) {
+    private CsiDriver(Path directory, Program process, UnixClient client) {
         this.directory = directory;
         this.process = process;
         this.client = client;
@@ -64,8 +61,8 @@ final class CsiDriver implements AutoCloseable {
         words.addAll(List.of(options));
         Program process = cluster.daemon(words.toArray(String[]::new));
         Await.until("the driver answers", LIMIT, () -> Files.exists(ready));
-        Rpc rpc = ServiceLoader.load(Rpc.class).findFirst().orElseThrow();
-        return new CsiDriver(directory, process, rpc.connect(socket, LIMIT));
+
+        return new CsiDriver(directory, process, new UnixClient(socket, LIMIT));
     }
 
     /** Kills the driver with SIGKILL, and leaves its volumes attached. */
@@ -84,32 +81,18 @@ final class CsiDriver implements AutoCloseable {
     }
 
     /** Makes a call that must succeed. */
-    <A extends Record> A call(String method, Record request, Class<A> answer) {
-        return Messages.decode(answer, client.call("csi.v1." + method, Messages.encode(request)));
+    <A> A call(String method, Message request, Parser<A> answer) {
+        return CsiRequests.parse(answer, client.call("csi.v1." + method, request.toByteArray()));
     }
 
     /** Makes a call that must fail, and returns its status. */
-    Status refused(String method, Record request) {
+    Status refused(String method, Message request) {
         return failure(method, request).status();
     }
 
-    CallFailure failure(String method, Record request) {
+    CallFailure failure(String method, Message request) {
         return assertThrows(
-                CallFailure.class, () -> client.call("csi.v1." + method, Messages.encode(request)));
-    }
-
-    static Capability mounted(AccessMode mode, String type) {
-        return new Capability(
-                Optional.empty(),
-                Optional.of(new Capability.Mount(type, List.of(), "")),
-                Optional.of(new Access(mode)));
-    }
-
-    static Capability block(AccessMode mode) {
-        return new Capability(
-                Optional.of(new Capability.Block()),
-                Optional.empty(),
-                Optional.of(new Access(mode)));
+                CallFailure.class, () -> client.call("csi.v1." + method, request.toByteArray()));
     }
 
     /** Removes the mounts, storage daemons and loop devices that a failed test leaves behind. */

@@ -1,5 +1,25 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.ops.csi.CsiRequests;
+import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
+import com.google.protobuf.Empty;
+import csi.v1.Csi.NodeExpandVolumeResponse;
+import csi.v1.Csi.NodeExpandVolumeRequest;
+import csi.v1.Csi.NodeUnpublishVolumeRequest;
+import csi.v1.Csi.NodePublishVolumeRequest;
+import csi.v1.Csi.NodeUnstageVolumeRequest;
+import csi.v1.Csi.NodeStageVolumeRequest;
+import csi.v1.Csi.ControllerExpandVolumeResponse;
+import csi.v1.Csi.ControllerExpandVolumeRequest;
+import csi.v1.Csi.ControllerUnpublishVolumeRequest;
+import csi.v1.Csi.ControllerPublishVolumeResponse;
+import csi.v1.Csi.ControllerPublishVolumeRequest;
+import csi.v1.Csi.DeleteVolumeRequest;
+import csi.v1.Csi.CapacityRange;
+import csi.v1.Csi.VolumeCapability;
+import csi.v1.Csi.CreateVolumeResponse;
+import csi.v1.Csi.VolumeContentSource;
+import csi.v1.Csi.CreateVolumeRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,14 +28,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls;
-import io.ashlar.ops.csi.message.ControllerCalls.Created;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.ControllerCalls.Published;
-import io.ashlar.ops.csi.message.NodeCalls;
-import io.ashlar.ops.csi.message.Volume;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,10 +48,11 @@ import org.junit.jupiter.api.io.TempDir;
 class CsiIT {
 
     private static final long MIB = 1 << 20;
-    private static final Capability EXT4 = CsiDriver.mounted(AccessMode.SINGLE_NODE_WRITER, "ext4");
+    private static final VolumeCapability EXT4 =
+            CsiRequests.mounted(Mode.SINGLE_NODE_WRITER, "ext4");
 
-    private static final Capability XFS = CsiDriver.mounted(AccessMode.SINGLE_NODE_WRITER, "xfs");
-    private static final Capability BLOCK = CsiDriver.block(AccessMode.SINGLE_NODE_WRITER);
+    private static final VolumeCapability XFS = CsiRequests.mounted(Mode.SINGLE_NODE_WRITER, "xfs");
+    private static final VolumeCapability BLOCK = CsiRequests.block(Mode.SINGLE_NODE_WRITER);
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @BeforeAll
@@ -67,7 +80,9 @@ class CsiIT {
             unpublish(driver, volume, "node-a");
 
             driver.call(
-                    "Controller/DeleteVolume", new ControllerCalls.OneVolume(volume), Done.class);
+                    "Controller/DeleteVolume",
+                    DeleteVolumeRequest.newBuilder().setVolumeId(volume).build(),
+                    Empty.parser());
             cluster.ashlarFails("volume", "show", volume);
             assertFalse(driver.log().contains("SO_KEEPALIVE"), driver::log);
         }
@@ -82,7 +97,13 @@ class CsiIT {
                 client.write(32 * MIB, data, 0, data.length);
                 client.flush();
             }
-            String copy = create(driver, "pvc-clone", 64 * MIB, EXT4, Optional.of(of(volume)));
+            String copy =
+                    create(
+                            driver,
+                            "pvc-clone",
+                            64 * MIB,
+                            EXT4,
+                            Optional.of(CsiRequests.ofVolume(volume)));
             for (String each : List.of(volume, copy)) {
                 Map<String, String> told = publish(driver, each, "node-a", EXT4);
                 CallFailure refusal =
@@ -144,7 +165,13 @@ class CsiIT {
             Files.writeString(source.resolve("file"), "copied");
             Program.run(LIMIT, "sync", "--file-system", source.toString());
 
-            String copy = create(driver, "pvc-4", 600 * MIB, XFS, Optional.of(of(volume)));
+            String copy =
+                    create(
+                            driver,
+                            "pvc-4",
+                            600 * MIB,
+                            XFS,
+                            Optional.of(CsiRequests.ofVolume(volume)));
             Path beside = driver.at("beside");
             use(driver, copy, publish(driver, copy, "node-a", XFS), beside, XFS);
             assertEquals("copied", Files.readString(beside.resolve("file")));
@@ -184,30 +211,45 @@ class CsiIT {
     @Test
     void readersGetAFileSystemThatIsWhole(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
-        Capability reading = CsiDriver.mounted(AccessMode.MULTI_NODE_READER_ONLY, "ext4");
+        VolumeCapability reading = CsiRequests.mounted(Mode.MULTI_NODE_READER_ONLY, "ext4");
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
             String volume = create(driver, "pvc-6", 32 * MIB, EXT4);
             Path pod = driver.at("pod");
             use(driver, volume, publish(driver, volume, "node-a", EXT4), pod, EXT4);
             Files.writeString(pod.resolve("file"), "whole");
-            String torn = create(driver, "pvc-7", 32 * MIB, reading, Optional.of(of(volume)));
-            NodeCalls.Stage stage =
-                    new NodeCalls.Stage(
-                            torn,
-                            publish(driver, torn, "node-a", reading),
-                            driver.at("staging-" + torn).toString(),
-                            Optional.of(reading),
-                            Map.of());
+            String torn =
+                    create(
+                            driver,
+                            "pvc-7",
+                            32 * MIB,
+                            reading,
+                            Optional.of(CsiRequests.ofVolume(volume)));
+            NodeStageVolumeRequest stage =
+                    NodeStageVolumeRequest.newBuilder()
+                            .setVolumeId(torn)
+                            .putAllPublishContext(publish(driver, torn, "node-a", reading))
+                            .setStagingTargetPath(driver.at("staging-" + torn).toString())
+                            .setVolumeCapability(reading)
+                            .build();
             assertEquals(Status.FAILED_PRECONDITION, driver.refused("Node/NodeStageVolume", stage));
             assertFalse(Files.exists(driver.at("node-a.notes/" + torn)), "it is still attached");
             driver.call(
                     "Node/NodeUnstageVolume",
-                    new NodeCalls.Leave(torn, stage.staging()),
-                    Done.class);
+                    NodeUnstageVolumeRequest.newBuilder()
+                            .setVolumeId(torn)
+                            .setStagingTargetPath(stage.getStagingTargetPath())
+                            .build(),
+                    Empty.parser());
             leave(driver, volume, pod);
             unpublish(driver, volume, "node-a");
 
-            String whole = create(driver, "pvc-8", 32 * MIB, reading, Optional.of(of(volume)));
+            String whole =
+                    create(
+                            driver,
+                            "pvc-8",
+                            32 * MIB,
+                            reading,
+                            Optional.of(CsiRequests.ofVolume(volume)));
             use(driver, whole, publish(driver, whole, "node-a", reading), pod, reading);
             assertEquals("whole", Files.readString(pod.resolve("file")));
             leave(driver, whole, pod);
@@ -226,15 +268,24 @@ class CsiIT {
             Path pod = driver.at("pod");
             use(driver, volume, publish(driver, volume, "node-a", XFS), pod, XFS);
             cluster.ashlar("volume", "grow", volume, "--size", "600MiB");
-            Optional<Volume.Range> range = Optional.of(new Volume.Range(600 * MIB, 0));
+            CapacityRange range = CapacityRange.newBuilder().setRequiredBytes(600 * MIB).build();
             driver.call(
                     "Controller/ControllerExpandVolume",
-                    new ControllerCalls.Expand(volume, range, Optional.of(XFS)),
-                    ControllerCalls.Expanded.class);
+                    ControllerExpandVolumeRequest.newBuilder()
+                            .setVolumeId(volume)
+                            .setCapacityRange(range)
+                            .setVolumeCapability(XFS)
+                            .build(),
+                    ControllerExpandVolumeResponse.parser());
             driver.call(
                     "Node/NodeExpandVolume",
-                    new NodeCalls.Expand(volume, pod.toString(), range, "", Optional.of(XFS)),
-                    NodeCalls.Expanded.class);
+                    NodeExpandVolumeRequest.newBuilder()
+                            .setVolumeId(volume)
+                            .setVolumePath(pod.toString())
+                            .setCapacityRange(range)
+                            .setVolumeCapability(XFS)
+                            .build(),
+                    NodeExpandVolumeResponse.parser());
             assertTrue(Files.getFileStore(pod).getTotalSpace() > 500 * MIB);
             leave(driver, volume, pod);
             unpublish(driver, volume, "node-a");
@@ -252,9 +303,13 @@ class CsiIT {
             Path staging = Files.createDirectory(driver.at("staging-" + volume));
             driver.call(
                     "Node/NodeStageVolume",
-                    new NodeCalls.Stage(
-                            volume, context, staging.toString(), Optional.of(BLOCK), Map.of()),
-                    Done.class);
+                    NodeStageVolumeRequest.newBuilder()
+                            .setVolumeId(volume)
+                            .putAllPublishContext(context)
+                            .setStagingTargetPath(staging.toString())
+                            .setVolumeCapability(BLOCK)
+                            .build(),
+                    Empty.parser());
             String device = Files.readString(driver.at("node-a.notes/" + volume + "/device"));
             Program.run(LIMIT, "mkfs.xfs", "-q", "-K", "-d", "size=300m", device);
             Program.run(LIMIT, "mount", device, staging.toString());
@@ -280,10 +335,16 @@ class CsiIT {
 
             driver.call(
                     "Node/NodeUnpublishVolume",
-                    new NodeCalls.Leave(volume, writer.toString()),
-                    Done.class);
-            NodeCalls.Leave unstage =
-                    new NodeCalls.Leave(volume, driver.at("staging-" + volume).toString());
+                    NodeUnpublishVolumeRequest.newBuilder()
+                            .setVolumeId(volume)
+                            .setTargetPath(writer.toString())
+                            .build(),
+                    Empty.parser());
+            NodeUnstageVolumeRequest unstage =
+                    NodeUnstageVolumeRequest.newBuilder()
+                            .setVolumeId(volume)
+                            .setStagingTargetPath(driver.at("staging-" + volume).toString())
+                            .build();
             assertEquals(
                     Status.FAILED_PRECONDITION, driver.refused("Node/NodeUnstageVolume", unstage));
             assertEquals("a", contents(reader));
@@ -372,11 +433,7 @@ class CsiIT {
         }
     }
 
-    private static Volume.Source of(String volume) {
-        return new Volume.Source(Optional.empty(), Optional.of(new Volume.OfVolume(volume)));
-    }
-
-    private static String create(CsiDriver driver, String name, long bytes, Capability use) {
+    private static String create(CsiDriver driver, String name, long bytes, VolumeCapability use) {
         return create(driver, name, bytes, use, Optional.empty());
     }
 
@@ -384,64 +441,84 @@ class CsiIT {
             CsiDriver driver,
             String name,
             long bytes,
-            Capability use,
-            Optional<Volume.Source> source) {
-        Created made =
-                driver.call(
-                        "Controller/CreateVolume",
-                        new ControllerCalls.CreateVolume(
-                                name,
-                                Optional.of(new Volume.Range(bytes, 0)),
-                                List.of(use),
-                                Map.of("mirrors", "2"),
-                                source,
-                                Optional.empty(),
-                                Map.of()),
-                        Created.class);
-        return made.volume().orElseThrow().id();
+            VolumeCapability use,
+            Optional<VolumeContentSource> source) {
+        CreateVolumeRequest request =
+                CsiRequests.create(name, bytes, Map.of("mirrors", "2"), source).toBuilder()
+                        .setVolumeCapabilities(0, use)
+                        .build();
+        return driver.call("Controller/CreateVolume", request, CreateVolumeResponse.parser())
+                .getVolume()
+                .getVolumeId();
     }
 
     /** Publishes a volume to a node, and returns the publish context for that node. */
     private static Map<String, String> publish(
-            CsiDriver driver, String volume, String node, Capability use) {
+            CsiDriver driver, String volume, String node, VolumeCapability use) {
         return driver.call(
                         "Controller/ControllerPublishVolume",
-                        new ControllerCalls.Publish(
-                                volume, "node:" + node, Optional.of(use), false, Map.of()),
-                        Published.class)
-                .context();
+                        ControllerPublishVolumeRequest.newBuilder()
+                                .setVolumeId(volume)
+                                .setNodeId("node:" + node)
+                                .setVolumeCapability(use)
+                                .build(),
+                        ControllerPublishVolumeResponse.parser())
+                .getPublishContextMap();
     }
 
     private static void unpublish(CsiDriver driver, String volume, String node) {
         driver.call(
                 "Controller/ControllerUnpublishVolume",
-                new ControllerCalls.Unpublish(volume, "node:" + node),
-                Done.class);
+                ControllerUnpublishVolumeRequest.newBuilder()
+                        .setVolumeId(volume)
+                        .setNodeId("node:" + node)
+                        .build(),
+                Empty.parser());
     }
 
     private static void use(
-            CsiDriver driver, String volume, Map<String, String> told, Path pod, Capability use) {
+            CsiDriver driver,
+            String volume,
+            Map<String, String> told,
+            Path pod,
+            VolumeCapability use) {
         String staging = driver.at("staging-" + volume).toString();
         driver.call(
                 "Node/NodeStageVolume",
-                new NodeCalls.Stage(volume, told, staging, Optional.of(use), Map.of()),
-                Done.class);
+                NodeStageVolumeRequest.newBuilder()
+                        .setVolumeId(volume)
+                        .putAllPublishContext(told)
+                        .setStagingTargetPath(staging)
+                        .setVolumeCapability(use)
+                        .build(),
+                Empty.parser());
         driver.call(
                 "Node/NodePublishVolume",
-                new NodeCalls.Publish(
-                        volume, told, staging, pod.toString(), Optional.of(use), false, Map.of()),
-                Done.class);
+                NodePublishVolumeRequest.newBuilder()
+                        .setVolumeId(volume)
+                        .putAllPublishContext(told)
+                        .setStagingTargetPath(staging)
+                        .setTargetPath(pod.toString())
+                        .setVolumeCapability(use)
+                        .build(),
+                Empty.parser());
     }
 
     private static void leave(CsiDriver driver, String volume, Path pod) {
         driver.call(
                 "Node/NodeUnpublishVolume",
-                new NodeCalls.Leave(volume, pod.toString()),
-                Done.class);
+                NodeUnpublishVolumeRequest.newBuilder()
+                        .setVolumeId(volume)
+                        .setTargetPath(pod.toString())
+                        .build(),
+                Empty.parser());
         driver.call(
                 "Node/NodeUnstageVolume",
-                new NodeCalls.Leave(volume, driver.at("staging-" + volume).toString()),
-                Done.class);
+                NodeUnstageVolumeRequest.newBuilder()
+                        .setVolumeId(volume)
+                        .setStagingTargetPath(driver.at("staging-" + volume).toString())
+                        .build(),
+                Empty.parser());
     }
 
     /**
@@ -483,15 +560,14 @@ class CsiIT {
     private static Path publishReadOnly(CsiDriver driver, String volume) {
         driver.call(
                 "Node/NodePublishVolume",
-                new NodeCalls.Publish(
-                        volume,
-                        Map.of(),
-                        driver.at("staging-" + volume).toString(),
-                        driver.at("reader").toString(),
-                        Optional.of(BLOCK),
-                        true,
-                        Map.of()),
-                Done.class);
+                NodePublishVolumeRequest.newBuilder()
+                        .setVolumeId(volume)
+                        .setStagingTargetPath(driver.at("staging-" + volume).toString())
+                        .setTargetPath(driver.at("reader").toString())
+                        .setVolumeCapability(BLOCK)
+                        .setReadonly(true)
+                        .build(),
+                Empty.parser());
         return driver.at("reader");
     }
 

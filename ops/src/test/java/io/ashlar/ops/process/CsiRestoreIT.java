@@ -1,5 +1,9 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.ops.csi.CsiRequests;
+import csi.v1.Csi.CreateVolumeResponse;
+import csi.v1.Csi.CreateVolumeRequest;
+import csi.v1.Csi.Volume;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,16 +18,11 @@ import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.DriverOptions;
 import io.ashlar.ops.csi.FakeApiServer;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
-import io.ashlar.ops.csi.message.ControllerCalls.Created;
-import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.node.NodeKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +61,7 @@ class CsiRestoreIT {
         api = new FakeApiServer(scratch);
         controller = startController();
         new Random(1).nextBytes(data);
-        controller.call(CREATE, claim("db", "1", 32, Map.of()), Created.class);
+        controller.call(CREATE, claim("db", "1", 32, Map.of()), CreateVolumeResponse.parser());
         try (BulkClient volume = cluster.attach("server-1", "pvc-1")) {
             volume.write(31L * MIB, data, 0, MIB);
             volume.flush();
@@ -102,35 +101,33 @@ class CsiRestoreIT {
                 .toArray(String[]::new);
     }
 
-    private CreateVolume claim(String name, String uid, long mib, Map<String, String> annotations) {
-        return new CreateVolume(
+    private CreateVolumeRequest claim(
+            String name, String uid, long mib, Map<String, String> annotations) {
+        return CsiRequests.create(
                 "pvc-" + uid,
-                Optional.of(new Volume.Range(mib * MIB, 0)),
-                List.of(CsiDriver.block(AccessMode.SINGLE_NODE_WRITER)),
+                mib * MIB,
                 api.claim("shop", name, uid, annotations, Map.of()),
-                Optional.empty(),
-                Optional.empty(),
-                Map.of());
+                Optional.empty());
     }
 
     private Optional<VolumeRow> find(String volume) {
         return MetadataRequests.over(controller).findVolume(volume);
     }
 
-    private void assertRestored(CreateVolume request) {
-        Volume made = controller.call(CREATE, request, Created.class).volume().orElseThrow();
-        assertEquals(request.range().orElseThrow().required(), made.capacityBytes());
-        try (BulkClient volume = cluster.attach("server-1", made.id())) {
+    private void assertRestored(CreateVolumeRequest request) {
+        Volume made = controller.call(CREATE, request, CreateVolumeResponse.parser()).getVolume();
+        assertEquals(request.getCapacityRange().getRequiredBytes(), made.getCapacityBytes());
+        try (BulkClient volume = cluster.attach("server-1", made.getVolumeId())) {
             assertArrayEquals(data, volume.read(31L * MIB, MIB));
         }
         assertTrue(backup("list").get("holds").isEmpty());
     }
 
-    private void assertRefused(Status status, String phrase, CreateVolume request) {
+    private void assertRefused(Status status, String phrase, CreateVolumeRequest request) {
         CallFailure failure = controller.failure(CREATE, request);
         assertTrue(String.valueOf(failure.getMessage()).contains(phrase), failure::getMessage);
         assertEquals(status, failure.status());
-        assertEquals(Optional.empty(), find(request.name()));
+        assertEquals(Optional.empty(), find(request.getName()));
     }
 
     @Test
@@ -152,7 +149,7 @@ class CsiRestoreIT {
                 "its newest are " + name,
                 claim("copy", "3", 64, Map.of(RESTORE, "db@never")));
 
-        CreateVolume larger = claim("copy", "3", 64, Map.of(RESTORE, "db@" + name));
+        CreateVolumeRequest larger = claim("copy", "3", 64, Map.of(RESTORE, "db@" + name));
         String right = Files.readString(key);
         Files.writeString(key, "wrong".repeat(8));
         assertRefused(Status.NOT_FOUND, "another key", larger);
@@ -189,7 +186,7 @@ class CsiRestoreIT {
     }
 
     /** Runs a restore until its n-th command, and returns whether it was cut off. */
-    private boolean killAfter(int commands, CreateVolume request) {
+    private boolean killAfter(int commands, CreateVolumeRequest request) {
         boolean killed = controller.killAfter(CREATE, request, commands);
         controller.close();
         return killed;
@@ -201,7 +198,7 @@ class CsiRestoreIT {
         int last = TestForm.choose(1, Integer.MAX_VALUE);
         boolean killed = true;
         for (int commands = 1; killed && commands <= last; commands++) {
-            CreateVolume request = claim("copy", "k" + commands, 32, Map.of(RESTORE, "db"));
+            CreateVolumeRequest request = claim("copy", "k" + commands, 32, Map.of(RESTORE, "db"));
             killed = killAfter(commands, request);
             assertTrue(killed || commands > 5, "a restore needs more commands");
             controller = startController();
@@ -211,20 +208,11 @@ class CsiRestoreIT {
 
     @Test
     void aClassCanBindAClaimBeforeItsDataIsCopied(@TempDir Path scratch) {
-        CreateVolume plain = claim("copy", "2", 32, Map.of(RESTORE, "db"));
-        Map<String, String> parameters = new HashMap<>(plain.parameters());
-        parameters.put("instantRestore", "true");
-        CreateVolume instant =
-                new CreateVolume(
-                        plain.name(),
-                        plain.range(),
-                        List.of(CsiDriver.block(AccessMode.SINGLE_NODE_WRITER)),
-                        parameters,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Map.of());
+        CreateVolumeRequest plain = claim("copy", "2", 32, Map.of(RESTORE, "db"));
+        CreateVolumeRequest instant =
+                plain.toBuilder().putParameters("instantRestore", "true").build();
         try (Program _ = cluster.startRunner("r1", scratch)) {
-            var _ = controller.call(CREATE, instant, Created.class);
+            var _ = controller.call(CREATE, instant, CreateVolumeResponse.parser());
             cluster.ashlar("source", "wait", "pvc-2");
             Await.until(
                     "the hold is released",

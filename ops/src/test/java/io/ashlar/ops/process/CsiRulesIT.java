@@ -1,5 +1,58 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.ops.csi.CsiRequests;
+import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import csi.v1.Csi.GetMetadataDeltaResponse;
+import csi.v1.Csi.GetMetadataDeltaRequest;
+import csi.v1.Csi.GetMetadataAllocatedRequest;
+import csi.v1.Csi.BlockMetadata;
+import csi.v1.Csi.GetVolumeGroupSnapshotResponse;
+import csi.v1.Csi.GetVolumeGroupSnapshotRequest;
+import csi.v1.Csi.DeleteVolumeGroupSnapshotRequest;
+import csi.v1.Csi.VolumeGroupSnapshot;
+import csi.v1.Csi.CreateVolumeGroupSnapshotResponse;
+import csi.v1.Csi.CreateVolumeGroupSnapshotRequest;
+import csi.v1.Csi.NodeGetInfoResponse;
+import csi.v1.Csi.NodeGetVolumeStatsRequest;
+import csi.v1.Csi.NodePublishVolumeRequest;
+import csi.v1.Csi.NodeUnstageVolumeRequest;
+import csi.v1.Csi.NodeStageVolumeRequest;
+import csi.v1.Csi.ControllerExpandVolumeResponse;
+import csi.v1.Csi.ControllerExpandVolumeRequest;
+import csi.v1.Csi.GetSnapshotResponse;
+import csi.v1.Csi.GetSnapshotRequest;
+import csi.v1.Csi.ListSnapshotsResponse;
+import csi.v1.Csi.ListSnapshotsRequest;
+import csi.v1.Csi.DeleteSnapshotRequest;
+import csi.v1.Csi.Snapshot;
+import csi.v1.Csi.CreateSnapshotResponse;
+import csi.v1.Csi.CreateSnapshotRequest;
+import csi.v1.Csi.GetCapacityResponse;
+import csi.v1.Csi.GetCapacityRequest;
+import csi.v1.Csi.ControllerModifyVolumeRequest;
+import csi.v1.Csi.ControllerGetVolumeResponse;
+import csi.v1.Csi.ControllerGetVolumeRequest;
+import csi.v1.Csi.ListVolumesResponse;
+import csi.v1.Csi.ListVolumesRequest;
+import csi.v1.Csi.ControllerUnpublishVolumeRequest;
+import csi.v1.Csi.ControllerPublishVolumeResponse;
+import csi.v1.Csi.ControllerPublishVolumeRequest;
+import csi.v1.Csi.DeleteVolumeRequest;
+import csi.v1.Csi.Topology;
+import csi.v1.Csi.TopologyRequirement;
+import csi.v1.Csi.CapacityRange;
+import csi.v1.Csi.VolumeCapability;
+import csi.v1.Csi.CreateVolumeResponse;
+import csi.v1.Csi.VolumeContentSource;
+import csi.v1.Csi.CreateVolumeRequest;
+import csi.v1.Csi.ProbeResponse;
+import csi.v1.Csi.PluginCapability;
+import csi.v1.Csi.GetPluginCapabilitiesResponse;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import csi.v1.Csi.PluginCapability.Service;
+import csi.v1.Csi.Volume;
 import static io.ashlar.common.rpc.Status.ABORTED;
 import static io.ashlar.common.rpc.Status.ALREADY_EXISTS;
 import static io.ashlar.common.rpc.Status.FAILED_PRECONDITION;
@@ -24,36 +77,6 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls;
-import io.ashlar.ops.csi.message.ControllerCalls.Capacity;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateSnapshot;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
-import io.ashlar.ops.csi.message.ControllerCalls.Created;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.ControllerCalls.GetCapacity;
-import io.ashlar.ops.csi.message.ControllerCalls.Modify;
-import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
-import io.ashlar.ops.csi.message.ControllerCalls.Publish;
-import io.ashlar.ops.csi.message.ControllerCalls.Published;
-import io.ashlar.ops.csi.message.ControllerCalls.Taken;
-import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
-import io.ashlar.ops.csi.message.GroupCalls.CreateGroup;
-import io.ashlar.ops.csi.message.GroupCalls.Group;
-import io.ashlar.ops.csi.message.GroupCalls.GroupResponse;
-import io.ashlar.ops.csi.message.GroupCalls.OneGroup;
-import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
-import io.ashlar.ops.csi.message.IdentityCalls.PluginCapabilities;
-import io.ashlar.ops.csi.message.IdentityCalls.Ready;
-import io.ashlar.ops.csi.message.IdentityCalls.Service;
-import io.ashlar.ops.csi.message.NodeCalls;
-import io.ashlar.ops.csi.message.Snapshot;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls.BlockRange;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls.BlockRanges;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls.GetAllocated;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls.GetDelta;
-import io.ashlar.ops.csi.message.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -79,8 +102,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CsiRulesIT {
 
     private static final long MIB = 1 << 20;
-    private static final Capability ALONE = CsiDriver.mounted(AccessMode.SINGLE_NODE_WRITER, "");
-    private static final Capability SHARED = CsiDriver.block(AccessMode.MULTI_NODE_MULTI_WRITER);
+    private static final VolumeCapability ALONE = CsiRequests.mounted(Mode.SINGLE_NODE_WRITER, "");
+    private static final VolumeCapability SHARED = CsiRequests.block(Mode.MULTI_NODE_MULTI_WRITER);
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Map<String, String> TWO = Map.of("mirrors", "2");
     private static final String CREATE = "Controller/CreateVolume";
@@ -92,46 +115,52 @@ class CsiRulesIT {
     private static final String ALLOCATED = "SnapshotMetadata/GetMetadataAllocated";
     private static final String DELTA = "SnapshotMetadata/GetMetadataDelta";
 
-    private static CreateVolume create(
-            String name, Volume.Range range, Map<String, String> parameters, Capability... uses) {
-        return new CreateVolume(
-                name,
-                Optional.of(range),
-                List.of(uses),
-                parameters,
-                Optional.empty(),
-                Optional.empty(),
-                Map.of());
+    private static CreateVolumeRequest create(
+            String name,
+            CapacityRange range,
+            Map<String, String> parameters,
+            VolumeCapability... uses) {
+        return CreateVolumeRequest.newBuilder()
+                .setName(name)
+                .setCapacityRange(range)
+                .addAllVolumeCapabilities(List.of(uses))
+                .putAllParameters(parameters)
+                .build();
     }
 
-    private static CreateVolume copy(String name, Volume.Source source) {
-        return new CreateVolume(
-                name,
-                Optional.empty(),
-                List.of(ALONE),
-                TWO,
-                Optional.of(source),
-                Optional.empty(),
-                Map.of());
+    private static CreateVolumeRequest copy(String name, VolumeContentSource source) {
+        return CreateVolumeRequest.newBuilder()
+                .setName(name)
+                .addAllVolumeCapabilities(List.of(ALONE))
+                .putAllParameters(TWO)
+                .setVolumeContentSource(source)
+                .build();
     }
 
-    private static Volume made(CsiDriver driver, CreateVolume wanted) {
-        return driver.call("Controller/CreateVolume", wanted, Created.class).volume().orElseThrow();
+    private static Volume made(CsiDriver driver, CreateVolumeRequest wanted) {
+        return driver.call("Controller/CreateVolume", wanted, CreateVolumeResponse.parser())
+                .getVolume();
     }
 
-    private static Publish publish(String volume, String node, Capability use, boolean readOnly) {
-        return new Publish(volume, node, Optional.of(use), readOnly, Map.of());
+    private static ControllerPublishVolumeRequest publish(
+            String volume, String node, VolumeCapability use, boolean readOnly) {
+        return ControllerPublishVolumeRequest.newBuilder()
+                .setVolumeId(volume)
+                .setNodeId(node)
+                .setVolumeCapability(use)
+                .setReadonly(readOnly)
+                .build();
     }
 
-    private record Wrong(Status status, String method, Record request) {}
+    private record Wrong(Status status, String method, Message request) {}
 
     @Test
     void wrongRequestsGetTheCodeOfTheSpecification(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
-            Volume.Range small = new Volume.Range(32 * MIB, 0);
+            CapacityRange small = CapacityRange.newBuilder().setRequiredBytes(32 * MIB).build();
             Volume there = made(driver, create("there", small, TWO, ALONE));
             assertEquals(there, made(driver, create("there", small, TWO, ALONE)), "one effect");
-            Capability no = new Capability(Optional.empty(), Optional.empty(), Optional.empty());
+            VolumeCapability no = VolumeCapability.getDefaultInstance();
             String create = "Controller/CreateVolume";
             String publish = "Controller/ControllerPublishVolume";
             String stage = "Node/NodeStageVolume";
@@ -155,24 +184,44 @@ class CsiRulesIT {
                                             "v",
                                             small,
                                             TWO,
-                                            CsiDriver.mounted(
-                                                    AccessMode.MULTI_NODE_MULTI_WRITER, "ext4"))),
+                                            CsiRequests.mounted(
+                                                    Mode.MULTI_NODE_MULTI_WRITER, "ext4"))),
                             new Wrong(
                                     OUT_OF_RANGE,
                                     create,
-                                    create("v", new Volume.Range(9 * MIB, 5 * MIB), TWO, ALONE)),
+                                    create(
+                                            "v",
+                                            CapacityRange.newBuilder()
+                                                    .setRequiredBytes(9 * MIB)
+                                                    .setLimitBytes(5 * MIB)
+                                                    .build(),
+                                            TWO,
+                                            ALONE)),
                             new Wrong(
                                     ALREADY_EXISTS,
                                     create,
-                                    create("there", new Volume.Range(64 * MIB, 0), TWO, ALONE)),
-                            new Wrong(NOT_FOUND, create, copy("v", snapshot("there@gone"))),
-                            new Wrong(NOT_FOUND, create, copy("v", volume("gone"))),
+                                    create(
+                                            "there",
+                                            CapacityRange.newBuilder()
+                                                    .setRequiredBytes(64 * MIB)
+                                                    .build(),
+                                            TWO,
+                                            ALONE)),
                             new Wrong(
-                                    INVALID_ARGUMENT, "Controller/DeleteVolume", new OneVolume("")),
+                                    NOT_FOUND,
+                                    create,
+                                    copy("v", CsiRequests.ofSnapshot("there@gone"))),
+                            new Wrong(NOT_FOUND, create, copy("v", CsiRequests.ofVolume("gone"))),
+                            new Wrong(
+                                    INVALID_ARGUMENT,
+                                    "Controller/DeleteVolume",
+                                    DeleteVolumeRequest.getDefaultInstance()),
                             new Wrong(
                                     NOT_FOUND,
                                     "Controller/ControllerGetVolume",
-                                    new OneVolume("gone")),
+                                    ControllerGetVolumeRequest.newBuilder()
+                                            .setVolumeId("gone")
+                                            .build()),
                             new Wrong(NOT_FOUND, publish, publish("gone", "node:a", ALONE, false)),
                             new Wrong(NOT_FOUND, publish, publish("there", "other", ALONE, false)),
                             new Wrong(
@@ -180,87 +229,135 @@ class CsiRulesIT {
                             new Wrong(
                                     NOT_FOUND,
                                     "Controller/ControllerExpandVolume",
-                                    new ControllerCalls.Expand(
-                                            "gone", Optional.of(small), Optional.empty())),
+                                    ControllerExpandVolumeRequest.newBuilder()
+                                            .setVolumeId("gone")
+                                            .setCapacityRange(small)
+                                            .build()),
                             new Wrong(
                                     INVALID_ARGUMENT,
                                     "Controller/ControllerExpandVolume",
-                                    new ControllerCalls.Expand(
-                                            "there", Optional.empty(), Optional.empty())),
+                                    ControllerExpandVolumeRequest.newBuilder()
+                                            .setVolumeId("there")
+                                            .build()),
                             new Wrong(
                                     ABORTED,
                                     "Controller/ListVolumes",
-                                    new ControllerCalls.ListVolumes(0, "nonsense")),
+                                    ListVolumesRequest.newBuilder()
+                                            .setStartingToken("nonsense")
+                                            .build()),
                             new Wrong(
                                     ABORTED,
                                     "Controller/ListSnapshots",
-                                    new ControllerCalls.ListSnapshots(0, "nonsense", "", "")),
+                                    ListSnapshotsRequest.newBuilder()
+                                            .setStartingToken("nonsense")
+                                            .build()),
                             new Wrong(
                                     NOT_FOUND,
                                     "Controller/CreateSnapshot",
-                                    new CreateSnapshot("gone", "s", Map.of())),
+                                    CreateSnapshotRequest.newBuilder()
+                                            .setSourceVolumeId("gone")
+                                            .setName("s")
+                                            .build()),
                             new Wrong(
                                     FAILED_PRECONDITION,
                                     stage,
-                                    new NodeCalls.Stage(
-                                            "there",
-                                            Map.of(),
-                                            "/nowhere",
-                                            Optional.of(ALONE),
-                                            Map.of())),
+                                    NodeStageVolumeRequest.newBuilder()
+                                            .setVolumeId("there")
+                                            .setStagingTargetPath("/nowhere")
+                                            .setVolumeCapability(ALONE)
+                                            .build()),
                             new Wrong(
                                     NOT_FOUND,
                                     stage,
-                                    new NodeCalls.Stage(
-                                            "gone",
-                                            Map.of(),
-                                            "/nowhere",
-                                            Optional.of(ALONE),
-                                            Map.of())),
+                                    NodeStageVolumeRequest.newBuilder()
+                                            .setVolumeId("gone")
+                                            .setStagingTargetPath("/nowhere")
+                                            .setVolumeCapability(ALONE)
+                                            .build()),
                             new Wrong(
                                     FAILED_PRECONDITION,
                                     "Node/NodePublishVolume",
-                                    new NodeCalls.Publish(
-                                            "there",
-                                            Map.of(),
-                                            "/nowhere",
-                                            "/at",
-                                            Optional.of(ALONE),
-                                            false,
-                                            Map.of())),
+                                    NodePublishVolumeRequest.newBuilder()
+                                            .setVolumeId("there")
+                                            .setStagingTargetPath("/nowhere")
+                                            .setTargetPath("/at")
+                                            .setVolumeCapability(ALONE)
+                                            .build()),
                             new Wrong(
                                     NOT_FOUND,
                                     "Node/NodeGetVolumeStats",
-                                    new NodeCalls.Stats("there", "/nowhere", "")),
+                                    NodeGetVolumeStatsRequest.newBuilder()
+                                            .setVolumeId("there")
+                                            .setVolumePath("/nowhere")
+                                            .build()),
                             new Wrong(
                                     NOT_FOUND,
                                     "Node/NodeUnstageVolume",
-                                    new NodeCalls.Leave("../" + scratch.getFileName(), "/nowhere")),
+                                    NodeUnstageVolumeRequest.newBuilder()
+                                            .setVolumeId("../" + scratch.getFileName())
+                                            .setStagingTargetPath("/nowhere")
+                                            .build()),
                             new Wrong(
                                     NOT_FOUND,
                                     "Controller/GetSnapshot",
-                                    new ControllerCalls.GetSnapshot("there@gone")),
-                            new Wrong(NOT_FOUND, MODIFY, new Modify("gone", TWO)),
+                                    GetSnapshotRequest.newBuilder()
+                                            .setSnapshotId("there@gone")
+                                            .build()),
+                            new Wrong(
+                                    NOT_FOUND,
+                                    MODIFY,
+                                    ControllerModifyVolumeRequest.newBuilder()
+                                            .setVolumeId("gone")
+                                            .putAllModifiableParameters(TWO)
+                                            .build()),
                             new Wrong(
                                     INVALID_ARGUMENT,
                                     MODIFY,
-                                    new Modify("there", Map.of("encrypted", "true"))),
+                                    ControllerModifyVolumeRequest.newBuilder()
+                                            .setVolumeId("there")
+                                            .putAllModifiableParameters(Map.of("encrypted", "true"))
+                                            .build()),
                             new Wrong(
                                     Status.RESOURCE_EXHAUSTED,
                                     MODIFY,
-                                    new Modify("there", Map.of("mirrors", "4"))),
+                                    ControllerModifyVolumeRequest.newBuilder()
+                                            .setVolumeId("there")
+                                            .putAllModifiableParameters(Map.of("mirrors", "4"))
+                                            .build()),
                             new Wrong(
                                     INVALID_ARGUMENT,
                                     CREATE_GROUP,
-                                    new CreateGroup("g", List.of(), Map.of())),
+                                    CreateVolumeGroupSnapshotRequest.newBuilder()
+                                            .setName("g")
+                                            .build()),
                             new Wrong(
                                     NOT_FOUND,
                                     CREATE_GROUP,
-                                    new CreateGroup("g", List.of("there", "gone"), Map.of())),
-                            new Wrong(NOT_FOUND, GET_GROUP, new OneGroup("gone", List.of())),
-                            new Wrong(INVALID_ARGUMENT, ALLOCATED, new GetAllocated("", 0, 0)),
-                            new Wrong(NOT_FOUND, DELTA, new GetDelta("there@a", "there@b", 0, 0)),
-                            new Wrong(UNIMPLEMENTED, "Controller/Unknown", new OneVolume("x")));
+                                    CreateVolumeGroupSnapshotRequest.newBuilder()
+                                            .setName("g")
+                                            .addAllSourceVolumeIds(List.of("there", "gone"))
+                                            .build()),
+                            new Wrong(
+                                    NOT_FOUND,
+                                    GET_GROUP,
+                                    GetVolumeGroupSnapshotRequest.newBuilder()
+                                            .setGroupSnapshotId("gone")
+                                            .build()),
+                            new Wrong(
+                                    INVALID_ARGUMENT,
+                                    ALLOCATED,
+                                    GetMetadataAllocatedRequest.getDefaultInstance()),
+                            new Wrong(
+                                    NOT_FOUND,
+                                    DELTA,
+                                    GetMetadataDeltaRequest.newBuilder()
+                                            .setBaseSnapshotId("there@a")
+                                            .setTargetSnapshotId("there@b")
+                                            .build()),
+                            new Wrong(
+                                    UNIMPLEMENTED,
+                                    "Controller/Unknown",
+                                    DeleteVolumeRequest.newBuilder().setVolumeId("x").build()));
             List<String> other = new ArrayList<>();
             for (Wrong wrong : all) {
                 Status status = driver.refused(wrong.method(), wrong.request());
@@ -273,27 +370,22 @@ class CsiRulesIT {
         }
     }
 
-    private static Volume.Source snapshot(String id) {
-        return new Volume.Source(Optional.of(new Volume.OfSnapshot(id)), Optional.empty());
-    }
-
-    private static Volume.Source volume(String id) {
-        return new Volume.Source(Optional.empty(), Optional.of(new Volume.OfVolume(id)));
-    }
-
     /** Lists all volumes, in pages of at most {@code most} entries. */
     private static List<String> volumes(CsiDriver driver, int most) {
         List<String> names = new ArrayList<>();
         String next = "";
         do {
-            ControllerCalls.Volumes page =
+            ListVolumesResponse page =
                     driver.call(
                             "Controller/ListVolumes",
-                            new ControllerCalls.ListVolumes(most, next),
-                            ControllerCalls.Volumes.class);
-            assertTrue(most == 0 || page.entries().size() <= most);
-            page.entries().forEach(entry -> names.add(entry.volume().orElseThrow().id()));
-            next = page.next();
+                            ListVolumesRequest.newBuilder()
+                                    .setMaxEntries(most)
+                                    .setStartingToken(next)
+                                    .build(),
+                            ListVolumesResponse.parser());
+            assertTrue(most == 0 || page.getEntriesCount() <= most);
+            page.getEntriesList().forEach(entry -> names.add(entry.getVolume().getVolumeId()));
+            next = page.getNextToken();
         } while (!next.isEmpty());
         return names;
     }
@@ -301,35 +393,55 @@ class CsiRulesIT {
     @Test
     void whatIsThereIsListedCopiedAndGoes(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
-            Volume.Range small = new Volume.Range(32 * MIB, 0);
+            CapacityRange small = CapacityRange.newBuilder().setRequiredBytes(32 * MIB).build();
             made(driver, create("one", small, TWO, ALONE));
-            CreateSnapshot wanted = new CreateSnapshot("one", "monday", Map.of());
+            CreateSnapshotRequest wanted =
+                    CreateSnapshotRequest.newBuilder()
+                            .setSourceVolumeId("one")
+                            .setName("monday")
+                            .build();
             Snapshot taken = taken(driver, wanted);
             assertEquals(taken, taken(driver, wanted), "one effect");
-            assertEquals(32 * MIB, made(driver, copy("two", snapshot(taken.id()))).capacityBytes());
-            made(driver, copy("three", volume("one")));
+            assertEquals(
+                    32 * MIB,
+                    made(driver, copy("two", CsiRequests.ofSnapshot(taken.getSnapshotId())))
+                            .getCapacityBytes());
+            made(driver, copy("three", CsiRequests.ofVolume("one")));
             assertEquals(List.of("one", "three", "two"), volumes(driver, 2));
             assertEquals(
                     ALREADY_EXISTS,
                     driver.refused(
                             "Controller/CreateSnapshot",
-                            new CreateSnapshot("two", "monday", Map.of())));
+                            CreateSnapshotRequest.newBuilder()
+                                    .setSourceVolumeId("two")
+                                    .setName("monday")
+                                    .build()));
 
-            driver.call("Controller/DeleteVolume", new OneVolume("one"), Done.class);
+            driver.call(
+                    "Controller/DeleteVolume",
+                    DeleteVolumeRequest.newBuilder().setVolumeId("one").build(),
+                    Empty.parser());
             assertEquals(
-                    Optional.of(taken),
+                    taken,
                     driver.call(
                                     "Controller/GetSnapshot",
-                                    new ControllerCalls.GetSnapshot(taken.id()),
-                                    Taken.class)
-                            .snapshot(),
+                                    GetSnapshotRequest.newBuilder()
+                                            .setSnapshotId(taken.getSnapshotId())
+                                            .build(),
+                                    GetSnapshotResponse.parser())
+                            .getSnapshot(),
                     "it outlives its volume");
             for (int i = 0; i < 2; i++) {
                 driver.call(
                         "Controller/DeleteSnapshot",
-                        new ControllerCalls.DeleteSnapshot(taken.id()),
-                        Done.class);
-                driver.call("Controller/DeleteVolume", new OneVolume("one"), Done.class);
+                        DeleteSnapshotRequest.newBuilder()
+                                .setSnapshotId(taken.getSnapshotId())
+                                .build(),
+                        Empty.parser());
+                driver.call(
+                        "Controller/DeleteVolume",
+                        DeleteVolumeRequest.newBuilder().setVolumeId("one").build(),
+                        Empty.parser());
             }
             assertEquals(List.of("three", "two"), volumes(driver, 0));
         }
@@ -339,15 +451,24 @@ class CsiRulesIT {
     @Test
     void whatCopyingLeftBehindKeepsNoVolume(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
-            made(driver, create("one", new Volume.Range(32 * MIB, 0), TWO, ALONE));
-            made(driver, copy("three", volume("one")));
+            made(
+                    driver,
+                    create(
+                            "one",
+                            CapacityRange.newBuilder().setRequiredBytes(32 * MIB).build(),
+                            TWO,
+                            ALONE));
+            made(driver, copy("three", CsiRequests.ofVolume("one")));
             String digest = Program.run(LIMIT, "sh", "-c", "printf three | sha256sum | head -c 40");
             cluster.ashlar("snapshot", "create", "one@csi-source-" + digest);
-            made(driver, copy("three", volume("one")));
+            made(driver, copy("three", CsiRequests.ofVolume("one")));
             cluster.ashlarFails("snapshot", "delete", "one@csi-source-" + digest);
 
             cluster.ashlar("snapshot", "create", "one@csi-source-other");
-            driver.call("Controller/DeleteVolume", new OneVolume("one"), Done.class);
+            driver.call(
+                    "Controller/DeleteVolume",
+                    DeleteVolumeRequest.newBuilder().setVolumeId("one").build(),
+                    Empty.parser());
             assertEquals(List.of("three"), volumes(driver, 0));
         }
     }
@@ -356,46 +477,57 @@ class CsiRulesIT {
     @Test
     void thereIsNoTopologyUnasked(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
-            List<Service> services =
+            List<Service.Type> services =
                     driver
                             .call(
                                     "Identity/GetPluginCapabilities",
-                                    new Nothing(),
-                                    PluginCapabilities.class)
-                            .capabilities()
+                                    Empty.getDefaultInstance(),
+                                    GetPluginCapabilitiesResponse.parser())
+                            .getCapabilitiesList()
                             .stream()
-                            .flatMap(capability -> capability.service().stream())
+                            .filter(PluginCapability::hasService)
+                            .map(capability -> capability.getService().getType())
                             .toList();
             assertEquals(
-                    List.of(new Service(1), new Service(3), new Service(4)),
-                    services,
-                    "2 is topology");
-            assertEquals(
-                    Optional.empty(),
-                    driver.call("Node/NodeGetInfo", new Nothing(), NodeCalls.Info.class)
-                            .topology());
+                    List.of(
+                            Service.Type.CONTROLLER_SERVICE,
+                            Service.Type.GROUP_CONTROLLER_SERVICE,
+                            Service.Type.SNAPSHOT_METADATA_SERVICE),
+                    services);
+            assertFalse(
+                    driver.call(
+                                    "Node/NodeGetInfo",
+                                    Empty.getDefaultInstance(),
+                                    NodeGetInfoResponse.parser())
+                            .hasAccessibleTopology());
         }
     }
 
-    private static Volume.Topology zone(String name) {
-        return new Volume.Topology(Map.of("topology.csi.ashlar.io/zone", name));
+    private static Topology zone(String name) {
+        return Topology.newBuilder()
+                .putAllSegments(Map.of("topology.csi.ashlar.io/zone", name))
+                .build();
     }
 
-    private static CreateVolume createIn(Volume.Topology... requisite) {
-        Volume.Wanted wanted = new Volume.Wanted(List.of(requisite), List.of());
-        return new CreateVolume(
-                "zoned",
-                Optional.empty(),
-                List.of(ALONE),
-                TWO,
-                Optional.empty(),
-                Optional.of(wanted),
-                Map.of());
+    private static CreateVolumeRequest createIn(Topology... requisite) {
+        TopologyRequirement wanted =
+                TopologyRequirement.newBuilder().addAllRequisite(List.of(requisite)).build();
+        return CreateVolumeRequest.newBuilder()
+                .setName("zoned")
+                .addAllVolumeCapabilities(List.of(ALONE))
+                .putAllParameters(TWO)
+                .setAccessibilityRequirements(wanted)
+                .build();
     }
 
     private static long capacityIn(CsiDriver driver, String zone) {
-        GetCapacity question = new GetCapacity(List.of(), TWO, Optional.of(zone(zone)));
-        return driver.call("Controller/GetCapacity", question, Capacity.class).available();
+        GetCapacityRequest question =
+                GetCapacityRequest.newBuilder()
+                        .putAllParameters(TWO)
+                        .setAccessibleTopology(zone(zone))
+                        .build();
+        return driver.call("Controller/GetCapacity", question, GetCapacityResponse.parser())
+                .getAvailableCapacity();
     }
 
     /** Each server of the test cluster is in its own zone, which has the server's name. */
@@ -403,9 +535,12 @@ class CsiRulesIT {
     void topologyKeepsPodsWhereServersAre(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "server-2", "--topology")) {
             assertEquals(
-                    Optional.of(zone("server-2")),
-                    driver.call("Node/NodeGetInfo", new Nothing(), NodeCalls.Info.class)
-                            .topology());
+                    zone("server-2"),
+                    driver.call(
+                                    "Node/NodeGetInfo",
+                                    Empty.getDefaultInstance(),
+                                    NodeGetInfoResponse.parser())
+                            .getAccessibleTopology());
             assertEquals(0, capacityIn(driver, "far"));
             assertTrue(capacityIn(driver, "server-1") > 0);
 
@@ -415,26 +550,38 @@ class CsiRulesIT {
             assertEquals(List.of(), volumes(driver, 0));
             assertEquals(
                     List.of(zone("server-1"), zone("server-2"), zone("server-3")),
-                    made(driver, createIn(zone("far"), zone("server-3"))).topology());
+                    made(driver, createIn(zone("far"), zone("server-3")))
+                            .getAccessibleTopologyList());
         }
     }
 
-    private static Snapshot taken(CsiDriver driver, CreateSnapshot wanted) {
-        return driver.call("Controller/CreateSnapshot", wanted, Taken.class)
-                .snapshot()
-                .orElseThrow();
+    private static Snapshot taken(CsiDriver driver, CreateSnapshotRequest wanted) {
+        return driver.call("Controller/CreateSnapshot", wanted, CreateSnapshotResponse.parser())
+                .getSnapshot();
     }
 
     @Test
     void oneNodeHasAVolumeUnlessItIsShared(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
-            made(driver, create("one", new Volume.Range(32 * MIB, 0), TWO, ALONE));
+            made(
+                    driver,
+                    create(
+                            "one",
+                            CapacityRange.newBuilder().setRequiredBytes(32 * MIB).build(),
+                            TWO,
+                            ALONE));
             String method = "Controller/ControllerPublishVolume";
-            Published first =
-                    driver.call(method, publish("one", "node:a", ALONE, false), Published.class);
+            ControllerPublishVolumeResponse first =
+                    driver.call(
+                            method,
+                            publish("one", "node:a", ALONE, false),
+                            ControllerPublishVolumeResponse.parser());
             assertEquals(
                     first,
-                    driver.call(method, publish("one", "node:a", ALONE, false), Published.class));
+                    driver.call(
+                            method,
+                            publish("one", "node:a", ALONE, false),
+                            ControllerPublishVolumeResponse.parser()));
             assertEquals(
                     ALREADY_EXISTS, driver.refused(method, publish("one", "node:a", ALONE, true)));
             assertEquals(
@@ -442,14 +589,25 @@ class CsiRulesIT {
                     driver.refused(method, publish("one", "node:b", ALONE, false)));
             assertEquals(
                     FAILED_PRECONDITION,
-                    driver.refused("Controller/DeleteVolume", new OneVolume("one")));
+                    driver.refused(
+                            "Controller/DeleteVolume",
+                            DeleteVolumeRequest.newBuilder().setVolumeId("one").build()));
 
             unpublish(driver, "node:a");
             unpublish(driver, "node:a");
-            driver.call(method, publish("one", "node:a", SHARED, false), Published.class);
-            driver.call(method, publish("one", "node:b", SHARED, false), Published.class);
+            driver.call(
+                    method,
+                    publish("one", "node:a", SHARED, false),
+                    ControllerPublishVolumeResponse.parser());
+            driver.call(
+                    method,
+                    publish("one", "node:b", SHARED, false),
+                    ControllerPublishVolumeResponse.parser());
             unpublish(driver, "");
-            driver.call("Controller/DeleteVolume", new OneVolume("one"), Done.class);
+            driver.call(
+                    "Controller/DeleteVolume",
+                    DeleteVolumeRequest.newBuilder().setVolumeId("one").build(),
+                    Empty.parser());
             unpublish(driver, "node:a");
         }
     }
@@ -458,10 +616,22 @@ class CsiRulesIT {
     @Test
     void aVolumeIsTakenBackByHand(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
-            made(driver, create("one", new Volume.Range(32 * MIB, 0), TWO, ALONE));
+            made(
+                    driver,
+                    create(
+                            "one",
+                            CapacityRange.newBuilder().setRequiredBytes(32 * MIB).build(),
+                            TWO,
+                            ALONE));
             String method = "Controller/ControllerPublishVolume";
-            driver.call(method, publish("one", "node:a", SHARED, false), Published.class);
-            driver.call(method, publish("one", "node:b", SHARED, false), Published.class);
+            driver.call(
+                    method,
+                    publish("one", "node:a", SHARED, false),
+                    ControllerPublishVolumeResponse.parser());
+            driver.call(
+                    method,
+                    publish("one", "node:b", SHARED, false),
+                    ControllerPublishVolumeResponse.parser());
             cluster.ashlarFails("volume", "unpublish", "one", "--node", "c");
             cluster.ashlar("volume", "unpublish", "one", "--node", "a");
             assertTrue(cluster.ashlarFails("volume", "delete", "one", "--yes").contains("node:b"));
@@ -471,33 +641,44 @@ class CsiRulesIT {
     }
 
     private static void unpublish(CsiDriver driver, String node) {
-        driver.call("Controller/ControllerUnpublishVolume", new Unpublish("one", node), Done.class);
+        driver.call(
+                "Controller/ControllerUnpublishVolume",
+                ControllerUnpublishVolumeRequest.newBuilder()
+                        .setVolumeId("one")
+                        .setNodeId(node)
+                        .build(),
+                Empty.parser());
     }
 
     private static void create(EmbeddedController controller, String name, long size) {
-        controller.call(CREATE, create(name, new Volume.Range(size, 0), TWO, ALONE), Created.class);
+        controller.call(
+                CREATE,
+                create(name, CapacityRange.newBuilder().setRequiredBytes(size).build(), TWO, ALONE),
+                CreateVolumeResponse.parser());
     }
 
     private static String take(EmbeddedController controller, String volume, String name) {
         return controller
                 .call(
                         "Controller/CreateSnapshot",
-                        new CreateSnapshot(volume, name, Map.of()),
-                        Taken.class)
-                .snapshot()
-                .orElseThrow()
-                .id();
+                        CreateSnapshotRequest.newBuilder()
+                                .setSourceVolumeId(volume)
+                                .setName(name)
+                                .build(),
+                        CreateSnapshotResponse.parser())
+                .getSnapshot()
+                .getSnapshotId();
     }
 
     private static List<Snapshot> listed(EmbeddedController controller) {
         return controller
                 .call(
                         "Controller/ListSnapshots",
-                        new ControllerCalls.ListSnapshots(0, "", "", ""),
-                        ControllerCalls.Snapshots.class)
-                .entries()
+                        ListSnapshotsRequest.getDefaultInstance(),
+                        ListSnapshotsResponse.parser())
+                .getEntriesList()
                 .stream()
-                .flatMap(entry -> entry.snapshot().stream())
+                .map(ListSnapshotsResponse.Entry::getSnapshot)
                 .toList();
     }
 
@@ -517,7 +698,10 @@ class CsiRulesIT {
     private static void delete(LocalCluster cluster, EmbeddedController controller, String volume) {
         Await.until(
                 "no lease", LIMIT, () -> row(cluster, volume).lease().holder(), Optional::isEmpty);
-        controller.call(DELETE, new OneVolume(volume), Done.class);
+        controller.call(
+                DELETE,
+                DeleteVolumeRequest.newBuilder().setVolumeId(volume).build(),
+                Empty.parser());
         cluster.ashlar("volume", "purge", volume);
     }
 
@@ -525,17 +709,25 @@ class CsiRulesIT {
     void aGroupSnapshotIsTakenOnceAndDeletedWhole(LocalCluster cluster) {
         EmbeddedController controller = new EmbeddedController(cluster);
         List.of("data", "log", "other").forEach(name -> create(controller, name, 16 * MIB));
-        CreateGroup wanted = new CreateGroup("night", List.of("log", "data"), Map.of());
+        CreateVolumeGroupSnapshotRequest wanted =
+                CreateVolumeGroupSnapshotRequest.newBuilder()
+                        .setName("night")
+                        .addAllSourceVolumeIds(List.of("log", "data"))
+                        .build();
         controller.killDuring(CREATE_GROUP, wanted, 1);
-        Group group =
-                controller.call(CREATE_GROUP, wanted, GroupResponse.class).group().orElseThrow();
+        VolumeGroupSnapshot group =
+                controller
+                        .call(CREATE_GROUP, wanted, CreateVolumeGroupSnapshotResponse.parser())
+                        .getGroupSnapshot();
 
         List<String> ids = List.of("data@csi-group-night", "log@csi-group-night");
-        assertEquals(ids, group.snapshots().stream().map(Snapshot::id).toList());
+        assertEquals(ids, group.getSnapshotsList().stream().map(Snapshot::getSnapshotId).toList());
         assertTrue(
-                group.ready()
-                        && group.snapshots().stream()
-                                .allMatch(each -> each.group().equals(group.id())));
+                group.getReadyToUse()
+                        && group.getSnapshotsList().stream()
+                                .allMatch(each ->
+                                        each.getGroupSnapshotId()
+                                                .equals(group.getGroupSnapshotId())));
         assertEquals(
                 1,
                 snapshotRows(cluster).stream()
@@ -543,32 +735,54 @@ class CsiRulesIT {
                         .distinct()
                         .count(),
                 "one instant");
-        assertEquals(group.snapshots(), listed(controller));
+        assertEquals(group.getSnapshotsList(), listed(controller));
         for (List<String> others : List.of(List.of("data"), List.of("data", "log", "other"))) {
             assertEquals(
                     ALREADY_EXISTS,
-                    controller.refused(CREATE_GROUP, new CreateGroup("night", others, Map.of())));
+                    controller.refused(
+                            CREATE_GROUP,
+                            CreateVolumeGroupSnapshotRequest.newBuilder()
+                                    .setName("night")
+                                    .addAllSourceVolumeIds(others)
+                                    .build()));
         }
         assertEquals(
                 INVALID_ARGUMENT,
                 controller.refused(
                         "Controller/DeleteSnapshot",
-                        new ControllerCalls.DeleteSnapshot(ids.getFirst())));
+                        DeleteSnapshotRequest.newBuilder().setSnapshotId(ids.getFirst()).build()));
         assertEquals(
                 INVALID_ARGUMENT,
-                controller.refused(DELETE_GROUP, new OneGroup(group.id(), ids.subList(0, 1))));
+                controller.refused(
+                        DELETE_GROUP,
+                        DeleteVolumeGroupSnapshotRequest.newBuilder()
+                                .setGroupSnapshotId(group.getGroupSnapshotId())
+                                .addAllSnapshotIds(ids.subList(0, 1))
+                                .build()));
 
-        OneGroup whole = new OneGroup(group.id(), ids);
+        // Requests to get and to delete a group have the same fields.
+        Message whole =
+                GetVolumeGroupSnapshotRequest.newBuilder()
+                        .setGroupSnapshotId(group.getGroupSnapshotId())
+                        .addAllSnapshotIds(ids)
+                        .build();
         delete(cluster, controller, "data");
         assertEquals(
-                Optional.of(group), controller.call(GET_GROUP, whole, GroupResponse.class).group());
+                group,
+                controller
+                        .call(GET_GROUP, whole, GetVolumeGroupSnapshotResponse.parser())
+                        .getGroupSnapshot());
         controller.killDuring(DELETE_GROUP, whole, 1);
         assertEquals(
                 INVALID_ARGUMENT, controller.refused(GET_GROUP, whole), "a part is not the group");
-        controller.call(DELETE_GROUP, whole, Done.class);
-        controller.call(DELETE_GROUP, whole, Done.class);
+        controller.call(DELETE_GROUP, whole, Empty.parser());
+        controller.call(DELETE_GROUP, whole, Empty.parser());
         assertEquals(List.of(), snapshotRows(cluster));
         assertEquals(NOT_FOUND, controller.refused(GET_GROUP, whole));
+    }
+
+    private static BlockMetadata range(long offset, long length) {
+        return BlockMetadata.newBuilder().setByteOffset(offset).setSizeBytes(length).build();
     }
 
     private static void write(BulkClient client, long offset, int length) {
@@ -577,18 +791,18 @@ class CsiRulesIT {
         client.write(offset, data, 0, length);
     }
 
-    private static List<BlockRange> ranges(
-            EmbeddedController controller, String method, Record request, long capacity) {
-        List<BlockRange> all = new ArrayList<>();
+    private static List<BlockMetadata> ranges(
+            EmbeddedController controller, String method, Message request, long capacity) {
+        List<BlockMetadata> all = new ArrayList<>();
         List<Long> capacities = new ArrayList<>();
         controller.stream(
                 method,
                 request,
-                BlockRanges.class,
+                GetMetadataDeltaResponse.parser(),
                 response -> {
-                    assertTrue(response.ranges().size() <= 2, response.toString());
-                    capacities.add(response.capacityBytes());
-                    all.addAll(response.ranges());
+                    assertTrue(response.getBlockMetadataList().size() <= 2, response.toString());
+                    capacities.add(response.getVolumeCapacityBytes());
+                    all.addAll(response.getBlockMetadataList());
                 });
         assertEquals(List.of(capacity), capacities.stream().distinct().toList());
         return all;
@@ -598,7 +812,7 @@ class CsiRulesIT {
      * Copies only the given ranges into an earlier backup, and compares it with the whole export.
      */
     private static byte[] backUp(
-            LocalCluster cluster, String export, byte[] earlier, List<BlockRange> ranges) {
+            LocalCluster cluster, String export, byte[] earlier, List<BlockMetadata> ranges) {
         try (BulkClient client = cluster.attach("server-1", export)) {
             ByteBuffer content = ByteBuffer.allocate((int) client.bytes());
             while (content.hasRemaining()) {
@@ -607,10 +821,10 @@ class CsiRulesIT {
             byte[] backup = Arrays.copyOf(earlier, content.capacity());
             ranges.forEach(range ->
                     content.get(
-                            (int) range.offset(),
+                            (int) range.getByteOffset(),
                             backup,
-                            (int) range.offset(),
-                            (int) range.length()));
+                            (int) range.getByteOffset(),
+                            (int) range.getSizeBytes()));
             assertArrayEquals(content.array(), backup, export);
             return backup;
         }
@@ -628,9 +842,12 @@ class CsiRulesIT {
         String first = take(controller, "one", "first");
         controller.call(
                 "Controller/ControllerExpandVolume",
-                new ControllerCalls.Expand(
-                        "one", Optional.of(new Volume.Range(20 * MIB, 0)), Optional.empty()),
-                ControllerCalls.Expanded.class);
+                ControllerExpandVolumeRequest.newBuilder()
+                        .setVolumeId("one")
+                        .setCapacityRange(
+                                CapacityRange.newBuilder().setRequiredBytes(20 * MIB).build())
+                        .build(),
+                ControllerExpandVolumeResponse.parser());
         try (BulkClient client = cluster.attach("server-1", "one")) {
             write(client, 512, 512);
             client.zero(2 * MIB, 65536);
@@ -656,25 +873,39 @@ class CsiRulesIT {
                 () -> row(cluster, "one"),
                 VolumeRow::trimmed);
         assertEquals(
-                List.of(first, second), listed(controller).stream().map(Snapshot::id).toList());
+                List.of(first, second),
+                listed(controller).stream().map(Snapshot::getSnapshotId).toList());
         assertTrue(cluster.ashlar("volume", "list", "--deleted").contains("second"));
 
-        List<BlockRange> allocated =
-                ranges(controller, ALLOCATED, new GetAllocated(first, 0, 2), 16 * MIB);
+        List<BlockMetadata> allocated =
+                ranges(
+                        controller,
+                        ALLOCATED,
+                        GetMetadataAllocatedRequest.newBuilder()
+                                .setSnapshotId(first)
+                                .setMaxResults(2)
+                                .build(),
+                        16 * MIB);
         assertEquals(
-                LongStream.of(0, 2, 4, 6, 8)
-                        .mapToObj(mib -> new BlockRange(mib * MIB, 65536))
-                        .toList(),
+                LongStream.of(0, 2, 4, 6, 8).mapToObj(mib -> range(mib * MIB, 65536)).toList(),
                 allocated);
-        List<BlockRange> delta =
-                ranges(controller, DELTA, new GetDelta(first, second, 0, 2), 20 * MIB);
+        List<BlockMetadata> delta =
+                ranges(
+                        controller,
+                        DELTA,
+                        GetMetadataDeltaRequest.newBuilder()
+                                .setBaseSnapshotId(first)
+                                .setTargetSnapshotId(second)
+                                .setMaxResults(2)
+                                .build(),
+                        20 * MIB);
         assertEquals(
                 List.of(
-                        new BlockRange(0, 4096),
-                        new BlockRange(2 * MIB, 65536),
-                        new BlockRange(4 * MIB, 4096),
-                        new BlockRange(6 * MIB, 65536),
-                        new BlockRange(19 * MIB, 4096)),
+                        range(0, 4096),
+                        range(2 * MIB, 65536),
+                        range(4 * MIB, 4096),
+                        range(6 * MIB, 65536),
+                        range(19 * MIB, 4096)),
                 delta);
         byte[] backup =
                 backUp(cluster, second, backUp(cluster, first, new byte[0], allocated), delta);
@@ -683,40 +914,79 @@ class CsiRulesIT {
                 ranges(
                         controller,
                         DELTA,
-                        new GetDelta(first, second, 2 * MIB + 65536, 2),
+                        GetMetadataDeltaRequest.newBuilder()
+                                .setBaseSnapshotId(first)
+                                .setTargetSnapshotId(second)
+                                .setStartingOffset(2 * MIB + 65536)
+                                .setMaxResults(2)
+                                .build(),
                         20 * MIB),
                 "resumed");
         assertEquals(
                 List.of(),
-                ranges(controller, DELTA, new GetDelta(first, second, 20 * MIB, 2), 20 * MIB));
+                ranges(
+                        controller,
+                        DELTA,
+                        GetMetadataDeltaRequest.newBuilder()
+                                .setBaseSnapshotId(first)
+                                .setTargetSnapshotId(second)
+                                .setStartingOffset(20 * MIB)
+                                .setMaxResults(2)
+                                .build(),
+                        20 * MIB));
         assertEquals(
                 OUT_OF_RANGE,
-                controller.refused(DELTA, new GetDelta(first, second, 20 * MIB + 1, 0)));
+                controller.refused(
+                        DELTA,
+                        GetMetadataDeltaRequest.newBuilder()
+                                .setBaseSnapshotId(first)
+                                .setTargetSnapshotId(second)
+                                .setStartingOffset(20 * MIB + 1)
+                                .build()));
         assertEquals(
-                INVALID_ARGUMENT, controller.refused(DELTA, new GetDelta(second, first, 0, 0)));
+                INVALID_ARGUMENT,
+                controller.refused(
+                        DELTA,
+                        GetMetadataDeltaRequest.newBuilder()
+                                .setBaseSnapshotId(second)
+                                .setTargetSnapshotId(first)
+                                .build()));
 
-        controller.call(CREATE, copy("restored", snapshot(second)), Created.class);
+        controller.call(
+                CREATE,
+                copy("restored", CsiRequests.ofSnapshot(second)),
+                CreateVolumeResponse.parser());
         backUp(cluster, "restored", backup, List.of());
         String inherited = take(controller, "restored", "inherited");
         backUp(
                 cluster,
                 inherited,
                 new byte[0],
-                ranges(controller, ALLOCATED, new GetAllocated(inherited, 0, 2), 20 * MIB));
+                ranges(
+                        controller,
+                        ALLOCATED,
+                        GetMetadataAllocatedRequest.newBuilder()
+                                .setSnapshotId(inherited)
+                                .setMaxResults(2)
+                                .build(),
+                        20 * MIB));
 
-        Consumer<BlockRanges> deleteIt =
+        Consumer<GetMetadataDeltaResponse> deleteIt =
                 _ ->
                         controller.call(
                                 "Controller/DeleteSnapshot",
-                                new ControllerCalls.DeleteSnapshot(first),
-                                Done.class);
+                                DeleteSnapshotRequest.newBuilder().setSnapshotId(first).build(),
+                                Empty.parser());
         assertThrows(
                 CallFailure.class,
                 () ->
                         controller.stream(
                                 ALLOCATED,
-                                new GetAllocated(first, 0, 1),
-                                BlockRanges.class,
+                                GetMetadataAllocatedRequest.newBuilder()
+                                        .setSnapshotId(first)
+                                        .setMaxResults(1)
+                                        .build(),
+                                GetMetadataDeltaResponse.parser(),
                                 deleteIt));
     }
 
@@ -724,23 +994,25 @@ class CsiRulesIT {
     void aCloneSharesBlocksAndLeavesNoSnapshotHoweverItEnds(LocalCluster cluster) {
         EmbeddedController controller = new EmbeddedController(cluster);
         create(controller, "source", 16 * MIB);
-        CreateVolume tooManyMirrors =
-                new CreateVolume(
-                        "failed",
-                        Optional.empty(),
-                        List.of(ALONE),
-                        TWO,
-                        Optional.of(volume("source")),
-                        Optional.empty(),
-                        Map.of("mirrors", "4"));
+        CreateVolumeRequest tooManyMirrors =
+                CreateVolumeRequest.newBuilder()
+                        .setName("failed")
+                        .addAllVolumeCapabilities(List.of(ALONE))
+                        .putAllParameters(TWO)
+                        .setVolumeContentSource(CsiRequests.ofVolume("source"))
+                        .putAllModifiableParameters(Map.of("mirrors", "4"))
+                        .build();
         assertEquals(Status.RESOURCE_EXHAUSTED, controller.refused(CREATE, tooManyMirrors));
         assertEquals(List.of(), snapshotRows(cluster));
 
-        controller.killDuring(CREATE, copy("abandoned", volume("source")), 1);
-        controller.call(DELETE, new OneVolume("abandoned"), Done.class);
+        controller.killDuring(CREATE, copy("abandoned", CsiRequests.ofVolume("source")), 1);
+        controller.call(
+                DELETE,
+                DeleteVolumeRequest.newBuilder().setVolumeId("abandoned").build(),
+                Empty.parser());
         assertEquals(List.of(), snapshotRows(cluster));
 
-        controller.killDuring(CREATE, copy("first", volume("source")), 1);
+        controller.killDuring(CREATE, copy("first", CsiRequests.ofVolume("source")), 1);
         Await.until(
                 "its snapshot is taken",
                 LIMIT,
@@ -751,12 +1023,18 @@ class CsiRulesIT {
             write(client, 0, 4096);
             client.flush();
         }
-        controller.call(CREATE, copy("first", volume("source")), Created.class);
-        controller.killDuring(CREATE, copy("second", volume("source")), 3);
-        controller.call(CREATE, copy("second", volume("source")), Created.class);
+        controller.call(
+                CREATE,
+                copy("first", CsiRequests.ofVolume("source")),
+                CreateVolumeResponse.parser());
+        controller.killDuring(CREATE, copy("second", CsiRequests.ofVolume("source")), 3);
+        controller.call(
+                CREATE,
+                copy("second", CsiRequests.ofVolume("source")),
+                CreateVolumeResponse.parser());
         assertEquals(List.of(), snapshotRows(cluster));
 
-        byte[] content = backUp(cluster, "source", new byte[0], List.of(new BlockRange(0, 4096)));
+        byte[] content = backUp(cluster, "source", new byte[0], List.of(range(0, 4096)));
         delete(cluster, controller, "source");
         for (String clone : List.of("first", "second")) {
             backUp(cluster, clone, content, List.of());
@@ -771,9 +1049,13 @@ class CsiRulesIT {
         create(controller, "one", 16 * MIB);
         try (BulkClient client = cluster.attach("server-1", "one")) {
             write(client, 0, 4096);
-            Modify wanted = new Modify("one", Map.of("mirrors", "3", "iops", "500"));
+            ControllerModifyVolumeRequest wanted =
+                    ControllerModifyVolumeRequest.newBuilder()
+                            .setVolumeId("one")
+                            .putAllModifiableParameters(Map.of("mirrors", "3", "iops", "500"))
+                            .build();
             controller.killDuring(MODIFY, wanted, 1);
-            controller.call(MODIFY, wanted, Done.class);
+            controller.call(MODIFY, wanted, Empty.parser());
             assertEquals(
                     new VolumePolicy(3, 1, new VolumeLimits(500, 0, Duration.ZERO)),
                     row(cluster, "one").policy());
@@ -785,12 +1067,15 @@ class CsiRulesIT {
                             controller
                                     .call(
                                             "Controller/ControllerGetVolume",
-                                            new OneVolume("one"),
-                                            ControllerCalls.Known.class)
-                                    .status()
-                                    .flatMap(Volume.Status::condition)
-                                    .orElseThrow(),
-                    condition -> !condition.abnormal());
+                                            ControllerGetVolumeRequest.newBuilder()
+                                                    .setVolumeId("one")
+                                                    .build(),
+                                            ControllerGetVolumeResponse.parser())
+                                    .getStatus()
+                                    .getVolumeCondition(),
+                    condition ->
+                            condition.getMessage().equals("all mirrors are in sync")
+                                    && !condition.getAbnormal());
         }
     }
 
@@ -800,17 +1085,19 @@ class CsiRulesIT {
         Path key =
                 Files.writeString(scratch.resolve("master.key"), "first " + "ab".repeat(32) + "\n");
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
-        Volume.Range small = new Volume.Range(16 * MIB, 0);
-        CreateVolume plain = create("plain", small, TWO, ALONE);
-        CreateVolume secret = create("secret", small, Map.of("encrypted", "true"), ALONE);
+        CapacityRange small = CapacityRange.newBuilder().setRequiredBytes(16 * MIB).build();
+        CreateVolumeRequest plain = create("plain", small, TWO, ALONE);
+        CreateVolumeRequest secret = create("secret", small, Map.of("encrypted", "true"), ALONE);
         cluster.killPeers();
         try (CsiDriver driver =
                 CsiDriver.start(cluster, scratch, "node-a", "--master-key", key.toString())) {
             assertTrue(
-                    driver.call("Identity/Probe", new Nothing(), Ready.class)
-                            .ready()
-                            .orElseThrow()
-                            .value());
+                    driver.call(
+                                    "Identity/Probe",
+                                    Empty.getDefaultInstance(),
+                                    ProbeResponse.parser())
+                            .getReady()
+                            .getValue());
             assertFailure(Status.UNAVAILABLE, "the metadata group", driver.failure(CREATE, plain));
             Await.until("the metadata group answers", LIMIT, () -> restores(cluster));
             Await.until("a volume is created", LIMIT, () -> creates(driver, plain));
@@ -839,7 +1126,7 @@ class CsiRulesIT {
         }
     }
 
-    private static boolean creates(CsiDriver driver, CreateVolume wanted) {
+    private static boolean creates(CsiDriver driver, CreateVolumeRequest wanted) {
         try {
             made(driver, wanted);
             return true;

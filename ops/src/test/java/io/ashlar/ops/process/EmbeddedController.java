@@ -1,12 +1,15 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.ops.csi.CsiRequests;
+import com.google.protobuf.Parser;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Rpc;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -15,16 +18,12 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.csi.DriverOptions;
-import io.ashlar.ops.csi.message.ControllerCalls;
-import io.ashlar.ops.csi.message.IdentityCalls.Service;
-import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.csi.node.NodeKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.ratis.thirdparty.io.grpc.Server;
 
 /** A CSI controller in the test's process, which can be cut off at any of its metadata commands. */
 final class EmbeddedController implements MetadataClient {
@@ -33,7 +32,6 @@ final class EmbeddedController implements MetadataClient {
 
     private final MetadataClient metadata;
     private final Driver driver;
-    private Rpc.Service service = (_, _) -> new byte[0];
 
     /** The number of commands that still reach the metadata group. The last one's reply is lost. */
     private volatile int commandsLeft = Integer.MAX_VALUE;
@@ -55,24 +53,9 @@ final class EmbeddedController implements MetadataClient {
 
     EmbeddedController(LocalCluster cluster, DriverOptions options) {
         metadata = cluster.metadata();
-        Rpc direct =
-                new Rpc() {
-                    @Override
-                    public Server serve(Path socket, Service served) {
-                        service = served;
-                        return () -> {};
-                    }
-
-                    @Override
-                    public Client connect(Path socket, Duration timeout) {
-                        throw new UnsupportedOperationException();
-                    }
-                };
         Path unused = Path.of("");
         driver =
                 Driver.start(
-                        direct,
-                        unused,
                         new CsiCluster(this, Optional::empty),
                         () -> MasterKeys.NONE,
                         Driver.Mode.CONTROLLER,
@@ -82,14 +65,14 @@ final class EmbeddedController implements MetadataClient {
     }
 
     /** Makes a call, and repeats it like a sidecar while it fails with a temporary error. */
-    <A extends Record> A call(String method, Record request, Class<A> answer) {
+    <A> A call(String method, Message request, Parser<A> answer) {
         byte[] bytes = Await.present(method + " succeeds", LIMIT, () -> attempt(method, request));
-        return Messages.decode(answer, bytes);
+        return CsiRequests.parse(answer, bytes);
     }
 
-    private Optional<byte[]> attempt(String method, Record request) {
+    private Optional<byte[]> attempt(String method, Message request) {
         try {
-            return Optional.of(service.call("csi.v1." + method, Messages.encode(request)));
+            return Optional.of(driver.methods().call("csi.v1." + method, request.toByteArray()));
         } catch (CallFailure e) {
             if (e.status() != Status.ABORTED && e.status() != Status.UNAVAILABLE) {
                 throw e;
@@ -99,7 +82,7 @@ final class EmbeddedController implements MetadataClient {
     }
 
     /** Makes a call that stops, as if the controller were killed, right after its n-th command. */
-    void killDuring(String method, Record request, int commands) {
+    void killDuring(String method, Message request, int commands) {
         commandsLeft = commands;
         try {
             attempt(method, request);
@@ -113,7 +96,7 @@ final class EmbeddedController implements MetadataClient {
      *
      * @return false if the call has succeeded with fewer commands
      */
-    boolean killAfter(String method, Record request, int commands) {
+    boolean killAfter(String method, Message request, int commands) {
         killedWith = ErrorCode.IO; // background work would wait for an unavailable group
         commandsLeft = commands;
         Await.until(
@@ -121,7 +104,7 @@ final class EmbeddedController implements MetadataClient {
                 LIMIT,
                 () -> {
                     try {
-                        service.call("csi.v1." + method, Messages.encode(request));
+                        driver.methods().call("csi.v1." + method, request.toByteArray());
                         return true;
                     } catch (CallFailure e) {
                         return e.status() != Status.ABORTED;
@@ -132,27 +115,25 @@ final class EmbeddedController implements MetadataClient {
     }
 
     /** Makes one call that must fail, also if its error is temporary. */
-    CallFailure failureOfOneCall(String method, Record request) {
+    CallFailure failureOfOneCall(String method, Message request) {
         return assertThrows(
                 CallFailure.class,
-                () -> service.call("csi.v1." + method, Messages.encode(request)));
+                () -> driver.methods().call("csi.v1." + method, request.toByteArray()));
     }
 
-    Status refused(String method, Record request) {
+    Status refused(String method, Message request) {
         return failure(method, request).status();
     }
 
-    CallFailure failure(String method, Record request) {
-        return assertThrows(
-                CallFailure.class, () -> call(method, request, ControllerCalls.Done.class));
+    CallFailure failure(String method, Message request) {
+        return assertThrows(CallFailure.class, () -> call(method, request, Empty.parser()));
     }
 
-    <A extends Record> void stream(
-            String method, Record request, Class<A> answer, Consumer<A> responses) {
-        service.stream(
+    <A> void stream(String method, Message request, Parser<A> answer, Consumer<A> responses) {
+        driver.methods().stream(
                 "csi.v1." + method,
-                Messages.encode(request),
-                bytes -> responses.accept(Messages.decode(answer, bytes)));
+                request.toByteArray(),
+                bytes -> responses.accept(CsiRequests.parse(answer, bytes)));
     }
 
     @Override

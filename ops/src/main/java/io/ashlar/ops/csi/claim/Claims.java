@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.claim;
 
+import csi.v1.Csi.CreateVolumeRequest;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.rpc.CallFailure;
@@ -16,8 +17,6 @@ import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.Backup;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
-import io.ashlar.ops.csi.message.Volume.Range;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.NamedSnapshot;
 import io.ashlar.ops.csi.service.Requests;
@@ -80,11 +79,11 @@ public final class Claims {
     }
 
     /** Checks the class's schedules, and restores the volume if its claim asks for that. */
-    public Prepared prepare(String volume, CreateVolume wanted, VolumePolicy policy) {
+    public Prepared prepare(String volume, CreateVolumeRequest wanted, VolumePolicy policy) {
         ClassSchedules planned =
                 ClassSchedules.of(
-                        wanted.parameters(), store, () -> new NamedStores(cluster.access()));
-        Optional<ClaimName> name = claimName(wanted.parameters());
+                        wanted.getParametersMap(), store, () -> new NamedStores(cluster.access()));
+        Optional<ClaimName> name = claimName(wanted.getParametersMap());
         Optional<Kubernetes.Claim> claim =
                 name.flatMap(given -> kubernetes.flatMap(api -> api.claimOf(volume, given)));
         Optional<RestoreSource> source = claim.flatMap(found -> sourceOf(volume, found, wanted));
@@ -108,8 +107,8 @@ public final class Claims {
     }
 
     private boolean wouldStartEmptyUnasked(
-            String volume, Kubernetes.Claim claim, CreateVolume wanted) {
-        return wanted.source().isEmpty()
+            String volume, Kubernetes.Claim claim, CreateVolumeRequest wanted) {
+        return !wanted.hasVolumeContentSource()
                 && !claim.ownerKinds().contains(VELERO_DOWNLOAD)
                 && !claim.ownerKinds().contains(EPHEMERAL_OWNER)
                 && !"true".equals(claim.annotations().get(RestoreSource.START_EMPTY))
@@ -158,8 +157,8 @@ public final class Claims {
      * annotation.
      */
     private Optional<RestoreSource> sourceOf(
-            String volume, Kubernetes.Claim claim, CreateVolume wanted) {
-        if (wanted.source().isPresent() || claim.ownerKinds().contains(VELERO_DOWNLOAD)) {
+            String volume, Kubernetes.Claim claim, CreateVolumeRequest wanted) {
+        if (wanted.hasVolumeContentSource() || claim.ownerKinds().contains(VELERO_DOWNLOAD)) {
             warnOfIgnoredAnnotation(claim);
             return Optional.empty();
         }
@@ -220,7 +219,7 @@ public final class Claims {
             ClaimName claim,
             RestoreSource source,
             ClassSchedules planned,
-            CreateVolume wanted,
+            CreateVolumeRequest wanted,
             VolumePolicy policy) {
         BackupStoreAccess from =
                 planned.store()
@@ -232,12 +231,15 @@ public final class Claims {
                                                 .formatted(source, ClassSchedules.NO_STORE)));
         long size =
                 Sizes.of(
-                        wanted.range().orElse(new Range(0, 0)), Sizes.least(wanted.capabilities()));
-        boolean encrypted = StorageClass.encrypted(wanted.parameters());
+                        wanted.getCapacityRange(), Sizes.least(wanted.getVolumeCapabilitiesList()));
+        boolean encrypted = StorageClass.encrypted(wanted.getParametersMap());
         // The volume of an abandoned restore must stay deletable.
         VolumeSettings settings =
                 VolumeSettings.of(policy)
-                        .with(StorageClass.settings(wanted.parameters(), wanted.mutable()))
+                        .with(
+                                StorageClass.settings(
+                                        wanted.getParametersMap(),
+                                        wanted.getModifiableParametersMap()))
                         .only(setting -> setting != VolumeSetting.DELETE_PROTECTION);
         restores.restore(
                 new Restores.Request(
@@ -248,7 +250,7 @@ public final class Claims {
                         size,
                         settings,
                         encrypted,
-                        StorageClass.restoresInstantly(wanted.parameters())));
+                        StorageClass.restoresInstantly(wanted.getParametersMap())));
     }
 
     /** Stops the restore of a volume that is to be deleted. */

@@ -1,11 +1,11 @@
 package io.ashlar.ops.csi.claim;
 
+import csi.v1.Csi.CapacityRange;
+import csi.v1.Csi.VolumeCapability;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.action.server.FreeCapacity;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.Volume.Range;
 import java.util.List;
 
 /** Chooses a volume size within a requested capacity range. */
@@ -24,11 +24,9 @@ public final class Sizes {
     private Sizes() {}
 
     /** The minimum size of a volume with these capabilities. */
-    public static long least(List<Capability> capabilities) {
+    public static long least(List<VolumeCapability> capabilities) {
         boolean xfs =
-                capabilities.stream()
-                        .flatMap(c -> c.mount().stream())
-                        .anyMatch(mount -> mount.fsType().equals("xfs"));
+                capabilities.stream().anyMatch(use -> use.getMount().getFsType().equals("xfs"));
         return xfs ? MIN_XFS_SIZE : MIN_SIZE;
     }
 
@@ -38,33 +36,34 @@ public final class Sizes {
      * @throws CallFailure {@code OUT_OF_RANGE} if that exceeds the range's limit or the maximum
      *     volume size
      */
-    public static long of(Range range, long least) {
-        if (range.required() < 0 || range.limit() < 0) {
+    public static long of(CapacityRange range, long least) {
+        if (range.getRequiredBytes() < 0 || range.getLimitBytes() < 0) {
             throw outOfRange("the size must not be negative");
         }
-        long wanted = range.required();
+        long wanted = range.getRequiredBytes();
         if (wanted == 0) {
             wanted =
-                    range.limit() == 0
+                    range.getLimitBytes() == 0
                             ? DEFAULT_SIZE
-                            : Math.min(DEFAULT_SIZE, range.limit() / MIB * MIB);
+                            : Math.min(DEFAULT_SIZE, range.getLimitBytes() / MIB * MIB);
         }
         wanted = Math.max(wanted, least);
         if (wanted > MAX_SIZE) {
             throw outOfRange("the maximum size of a volume is " + new ByteSize(MAX_SIZE));
         }
         long size = (wanted + MIB - 1) / MIB * MIB;
-        if (range.limit() > 0 && size > range.limit()) {
+        if (range.getLimitBytes() > 0 && size > range.getLimitBytes()) {
             throw outOfRange(
                     "the volume needs %s, which exceeds the limit of %d bytes"
-                            .formatted(new ByteSize(size), range.limit()));
+                            .formatted(new ByteSize(size), range.getLimitBytes()));
         }
         return size;
     }
 
     /** Whether the size is within the range. */
-    public static boolean fit(Range range, long size) {
-        return size >= range.required() && (range.limit() == 0 || size <= range.limit());
+    public static boolean fit(CapacityRange range, long size) {
+        return size >= range.getRequiredBytes()
+                && (range.getLimitBytes() == 0 || size <= range.getLimitBytes());
     }
 
     private static CallFailure outOfRange(String message) {

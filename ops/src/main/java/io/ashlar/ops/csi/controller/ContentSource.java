@@ -1,13 +1,13 @@
 package io.ashlar.ops.csi.controller;
 
+import csi.v1.Csi.VolumeContentSource;
+import csi.v1.Csi.CreateVolumeRequest;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.csi.message.Volume;
-import io.ashlar.ops.csi.message.Volume.Source;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Identity;
 import io.ashlar.ops.csi.service.Names;
@@ -25,12 +25,17 @@ final class ContentSource {
 
     private ContentSource() {}
 
-    /** The id of a requested source. */
-    static String id(Source source) {
-        return source.snapshot()
-                .map(Volume.OfSnapshot::id)
-                .or(() -> source.volume().map(Volume.OfVolume::id))
-                .orElseThrow(() -> Requests.invalid("'volume_content_source' is empty"));
+    /** The id of a requested source; empty if none is requested. */
+    static Optional<String> of(CreateVolumeRequest request) {
+        if (!request.hasVolumeContentSource()) {
+            return Optional.empty();
+        }
+        VolumeContentSource source = request.getVolumeContentSource();
+        return switch (source.getTypeCase()) {
+            case SNAPSHOT -> Optional.of(source.getSnapshot().getSnapshotId());
+            case VOLUME -> Optional.of(source.getVolume().getVolumeId());
+            case TYPE_NOT_SET -> throw Requests.invalid("'volume_content_source' is empty");
+        };
     }
 
     /** The source of the clone {@code clone}, which is made from this snapshot. */

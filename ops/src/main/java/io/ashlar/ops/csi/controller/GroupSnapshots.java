@@ -1,16 +1,17 @@
 package io.ashlar.ops.csi.controller;
 
+import csi.v1.Csi.GetVolumeGroupSnapshotResponse;
+import csi.v1.Csi.GetVolumeGroupSnapshotRequest;
+import csi.v1.Csi.DeleteVolumeGroupSnapshotRequest;
+import csi.v1.Csi.VolumeGroupSnapshot;
+import csi.v1.Csi.CreateVolumeGroupSnapshotResponse;
+import csi.v1.Csi.CreateVolumeGroupSnapshotRequest;
+import csi.v1.Csi.GroupControllerGetCapabilitiesRequest;
+import csi.v1.Csi.Snapshot;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.action.snapshot.SnapshotCreation;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.GroupCalls.CreateGroup;
-import io.ashlar.ops.csi.message.GroupCalls.Group;
-import io.ashlar.ops.csi.message.GroupCalls.GroupResponse;
-import io.ashlar.ops.csi.message.GroupCalls.OneGroup;
-import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
-import io.ashlar.ops.csi.message.Snapshot;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.NamedSnapshot;
@@ -19,7 +20,6 @@ import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.Requests;
 import io.ashlar.ops.csi.service.ServiceCapabilities;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -41,67 +41,72 @@ public final class GroupSnapshots {
 
     public void addTo(Methods methods) {
         methods.add(
-                "GroupController/GroupControllerGetCapabilities",
-                Nothing.class,
+                GroupControllerGetCapabilitiesRequest.parser(),
                 _ -> ServiceCapabilities.ofGroupController());
-        methods.add("GroupController/CreateVolumeGroupSnapshot", CreateGroup.class, this::create);
-        methods.add("GroupController/GetVolumeGroupSnapshot", OneGroup.class, this::get);
-        methods.add("GroupController/DeleteVolumeGroupSnapshot", OneGroup.class, this::delete);
+        methods.add(CreateVolumeGroupSnapshotRequest.parser(), this::create);
+        methods.add(GetVolumeGroupSnapshotRequest.parser(), this::get);
+        methods.addAction(DeleteVolumeGroupSnapshotRequest.parser(), this::delete);
     }
 
-    private GroupResponse create(CreateGroup wanted) {
-        String id = Names.ofGroup(Requests.required(wanted.name(), "name"));
-        if (wanted.volumes().isEmpty() || wanted.volumes().contains("")) {
+    private CreateVolumeGroupSnapshotResponse create(CreateVolumeGroupSnapshotRequest wanted) {
+        String id = Names.ofGroup(Requests.required(wanted.getName(), "name"));
+        if (wanted.getSourceVolumeIdsList().isEmpty()
+                || wanted.getSourceVolumeIdsList().contains("")) {
             throw Requests.invalid("'source_volume_ids' is missing or has an empty id");
         }
-        Requests.known(wanted.parameters().keySet(), Set.of());
-        Set<String> volumes = new TreeSet<>(wanted.volumes());
+        Requests.known(wanted.getParametersMap().keySet(), Set.of());
+        Set<String> volumes = new TreeSet<>(wanted.getSourceVolumeIdsList());
         List<SnapshotName> names =
                 volumes.stream().map(volume -> new SnapshotName(volume, id)).toList();
-        return response(id, snapshots.takeOnce(id, volumes, () -> take(names)));
+        List<NamedSnapshot> members = snapshots.takeOnce(id, volumes, () -> take(names));
+        return CreateVolumeGroupSnapshotResponse.newBuilder()
+                .setGroupSnapshot(group(id, members))
+                .build();
     }
 
     private void take(List<SnapshotName> names) {
         new SnapshotCreation(cluster.access(), Snapshots.TIMEOUT).run(names);
     }
 
-    private GroupResponse get(OneGroup which) {
-        List<NamedSnapshot> members = members(which);
+    private GetVolumeGroupSnapshotResponse get(GetVolumeGroupSnapshotRequest which) {
+        String id = which.getGroupSnapshotId();
+        List<NamedSnapshot> members = members(id, which.getSnapshotIdsList());
         if (members.isEmpty()) {
-            throw new CallFailure(
-                    Status.NOT_FOUND, "there is no group snapshot '" + which.id() + "'");
+            throw new CallFailure(Status.NOT_FOUND, "there is no group snapshot '" + id + "'");
         }
-        if (!ids(members).containsAll(which.snapshots())) {
-            throw mismatch(which, members);
+        if (!ids(members).containsAll(which.getSnapshotIdsList())) {
+            throw mismatch(id, members);
         }
-        return response(which.id(), members);
+        return GetVolumeGroupSnapshotResponse.newBuilder()
+                .setGroupSnapshot(group(id, members))
+                .build();
     }
 
     /**
      * Deletes the snapshots one by one. The retry of an interrupted call deletes the remaining
      * ones.
      */
-    private Done delete(OneGroup which) {
-        return locks.run(
-                "@" + which.id(),
-                () -> {
-                    members(which).forEach(member -> cluster.delete(member.name()));
-                    return new Done();
-                });
+    private void delete(DeleteVolumeGroupSnapshotRequest which) {
+        String id = which.getGroupSnapshotId();
+        locks.run(
+                "@" + id,
+                () ->
+                        members(id, which.getSnapshotIdsList())
+                                .forEach(member -> cluster.delete(member.name())));
     }
 
     /**
      * Finds the remaining snapshots of a group. The request must list them all, and none of another
      * group.
      */
-    private List<NamedSnapshot> members(OneGroup which) {
-        String id = Requests.required(which.id(), "group_snapshot_id");
+    private List<NamedSnapshot> members(String id, List<String> listed) {
+        Requests.required(id, "group_snapshot_id");
         List<NamedSnapshot> members =
                 Names.isOfGroup(id) ? NamedSnapshot.named(cluster, id) : List.of();
         if (!members.isEmpty()
-                && !(which.snapshots().containsAll(ids(members))
-                        && which.snapshots().stream().allMatch(each -> each.endsWith("@" + id)))) {
-            throw mismatch(which, members);
+                && !(listed.containsAll(ids(members))
+                        && listed.stream().allMatch(each -> each.endsWith("@" + id)))) {
+            throw mismatch(id, members);
         }
         return members;
     }
@@ -110,20 +115,19 @@ public final class GroupSnapshots {
         return members.stream().map(NamedSnapshot::id).toList();
     }
 
-    private static CallFailure mismatch(OneGroup which, List<NamedSnapshot> members) {
+    private static CallFailure mismatch(String id, List<NamedSnapshot> members) {
         return Requests.invalid(
                 "'snapshot_ids' does not match group snapshot '%s', which has %s"
-                        .formatted(which.id(), String.join(", ", ids(members))));
+                        .formatted(id, String.join(", ", ids(members))));
     }
 
-    private static GroupResponse response(String id, List<NamedSnapshot> members) {
+    private static VolumeGroupSnapshot group(String id, List<NamedSnapshot> members) {
         List<Snapshot> messages = members.stream().map(NamedSnapshot::message).toList();
-        return new GroupResponse(
-                Optional.of(
-                        new Group(
-                                id,
-                                messages,
-                                messages.getFirst().created(),
-                                messages.stream().allMatch(Snapshot::ready))));
+        return VolumeGroupSnapshot.newBuilder()
+                .setGroupSnapshotId(id)
+                .addAllSnapshots(messages)
+                .setCreationTime(messages.getFirst().getCreationTime())
+                .setReadyToUse(messages.stream().allMatch(Snapshot::getReadyToUse))
+                .build();
     }
 }

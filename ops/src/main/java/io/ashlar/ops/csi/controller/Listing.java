@@ -1,5 +1,11 @@
 package io.ashlar.ops.csi.controller;
 
+import csi.v1.Csi.ControllerGetVolumeResponse;
+import csi.v1.Csi.ControllerGetVolumeRequest;
+import csi.v1.Csi.ListVolumesResponse;
+import csi.v1.Csi.ListVolumesRequest;
+import io.ashlar.ops.csi.service.Responses;
+import csi.v1.Csi;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
@@ -11,16 +17,9 @@ import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.csi.message.ControllerCalls.Known;
-import io.ashlar.ops.csi.message.ControllerCalls.ListVolumes;
-import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
-import io.ashlar.ops.csi.message.ControllerCalls.Volumes;
-import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.Requests;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -37,25 +36,31 @@ public final class Listing {
     }
 
     public void addTo(Methods methods) {
-        methods.add("Controller/ListVolumes", ListVolumes.class, this::list);
-        methods.add("Controller/ControllerGetVolume", OneVolume.class, this::get);
+        methods.add(ListVolumesRequest.parser(), this::list);
+        methods.add(ControllerGetVolumeRequest.parser(), this::get);
     }
 
-    private Volumes list(ListVolumes request) {
-        if (request.most() < 0) {
+    private ListVolumesResponse list(ListVolumesRequest request) {
+        if (request.getMaxEntries() < 0) {
             throw Requests.invalid("'max_entries' must not be negative");
         }
         Answer.Volumes page =
                 cluster.volumes()
                         .all(
                                 true,
-                                VolumeSelection.ALL.after(place(request.from()), request.most()));
+                                VolumeSelection.ALL.after(
+                                        place(request.getStartingToken()),
+                                        request.getMaxEntries()));
         Map<VolumeId, VolumeCondition> conditions = cluster.conditions(page);
-        List<Known> known = new ArrayList<>();
+        var response = ListVolumesResponse.newBuilder();
         for (int i = 0; i < page.volumes().size(); i++) {
-            known.add(known(page.volumes().get(i), page.healthOf(i), conditions));
+            VolumeRow volume = page.volumes().get(i);
+            response.addEntriesBuilder()
+                    .setVolume(message(volume))
+                    .getStatusBuilder()
+                    .setVolumeCondition(condition(volume, page.healthOf(i), conditions));
         }
-        return new Volumes(known, page.next().isEmpty() ? "" : AFTER + page.next());
+        return response.setNextToken(page.next().isEmpty() ? "" : AFTER + page.next()).build();
     }
 
     private static String place(String token) {
@@ -65,39 +70,39 @@ public final class Listing {
         return token.isEmpty() ? "" : token.substring(AFTER.length());
     }
 
-    private Known get(OneVolume which) {
-        String name = Requests.required(which.volume(), "volume_id");
+    private ControllerGetVolumeResponse get(ControllerGetVolumeRequest which) {
+        String name = Requests.required(which.getVolumeId(), "volume_id");
         Answer.Volumes found = cluster.volumes().all(true, VolumeSelection.named(name));
         if (found.volumes().isEmpty() || !found.volumes().getFirst().name().equals(name)) {
             throw new CallFailure(Status.NOT_FOUND, "no volume '" + name + "'");
         }
-        return known(found.volumes().getFirst(), found.healthOf(0), cluster.conditions(found));
+        VolumeRow volume = found.volumes().getFirst();
+        var response = ControllerGetVolumeResponse.newBuilder().setVolume(message(volume));
+        response.getStatusBuilder()
+                .setVolumeCondition(
+                        condition(volume, found.healthOf(0), cluster.conditions(found)));
+        return response.build();
     }
 
-    private static Known known(
+    private static Csi.Volume message(VolumeRow volume) {
+        return Csi.Volume.newBuilder()
+                .setCapacityBytes(volume.sizeBytes())
+                .setVolumeId(volume.name())
+                .build();
+    }
+
+    private static Csi.VolumeCondition condition(
             VolumeRow volume,
             Optional<VolumeHealth> health,
             Map<VolumeId, VolumeCondition> conditions) {
-        return new Known(
-                Optional.of(
-                        new Volume(
-                                volume.sizeBytes(),
-                                volume.name(),
-                                Map.of(),
-                                Optional.empty(),
-                                List.of())),
-                Optional.of(
-                        new Volume.Status(
-                                Optional.of(
-                                        Optional.ofNullable(conditions.get(volume.id()))
-                                                .map(known -> condition(volume.policy(), known))
-                                                .orElseGet(() ->
-                                                        condition(volume.policy(), health))))));
+        return Optional.ofNullable(conditions.get(volume.id()))
+                .map(known -> condition(volume.policy(), known))
+                .orElseGet(() -> condition(volume.policy(), health));
     }
 
     /** Describes the most severe fault that the number of mirrors does not show. */
-    static Volume.Condition condition(VolumePolicy policy, VolumeCondition condition) {
-        Volume.Condition mirrors = condition(policy, Optional.of(condition.counts()));
+    static Csi.VolumeCondition condition(VolumePolicy policy, VolumeCondition condition) {
+        Csi.VolumeCondition mirrors = condition(policy, Optional.of(condition.counts()));
         return condition.faults().stream()
                 .filter(fault -> fault.kind() != VolumeFault.Kind.REPLICA)
                 .filter(fault ->
@@ -109,11 +114,11 @@ public final class Listing {
                 .map(fault ->
                         switch (fault.kind().reads().and(fault.kind().writes())) {
                             case NO ->
-                                    new Volume.Condition(
+                                    Responses.condition(
                                             true, fault.cause() + "; I/O fails or is blocked");
                             case UNKNOWN, YES ->
-                                    new Volume.Condition(
-                                            mirrors.abnormal()
+                                    Responses.condition(
+                                            mirrors.getAbnormal()
                                                     || fault.kind()
                                                             == VolumeFault.Kind.PARENT_DAMAGED,
                                             "the state is unknown: " + fault.cause());
@@ -124,18 +129,18 @@ public final class Listing {
     /**
      * Describes a volume's health, which a metadata group of an earlier version does not report.
      */
-    static Volume.Condition condition(VolumePolicy policy, Optional<VolumeHealth> health) {
+    static Csi.VolumeCondition condition(VolumePolicy policy, Optional<VolumeHealth> health) {
         if (health.isEmpty()) {
-            return new Volume.Condition(false, "the metadata group does not report health");
+            return Responses.condition(false, "the metadata group does not report health");
         }
         int reachable = health.get().reachable();
         if (reachable >= policy.mirrors()) {
-            return new Volume.Condition(false, "all mirrors are in sync");
+            return Responses.condition(false, "all mirrors are in sync");
         }
         if (reachable == 0) {
-            return new Volume.Condition(true, "no in-sync mirror is reachable; I/O is blocked");
+            return Responses.condition(true, "no in-sync mirror is reachable; I/O is blocked");
         }
-        return new Volume.Condition(
+        return Responses.condition(
                 true,
                 "%d of %d mirrors are in sync and reachable%s"
                         .formatted(

@@ -1,5 +1,11 @@
 package io.ashlar.ops.csi.controller;
 
+import com.google.protobuf.Message;
+import csi.v1.Csi.GetMetadataDeltaResponse;
+import csi.v1.Csi.GetMetadataDeltaRequest;
+import csi.v1.Csi.GetMetadataAllocatedRequest;
+import csi.v1.Csi.BlockMetadataType;
+import csi.v1.Csi.BlockMetadata;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.rpc.CallFailure;
@@ -10,11 +16,6 @@ import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.action.snapshot.SnapshotDiff;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.SnapshotSource.Changed;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls.BlockRange;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls.BlockRanges;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls.GetAllocated;
-import io.ashlar.ops.csi.message.SnapshotMetadataCalls.GetDelta;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.NamedSnapshot;
@@ -40,38 +41,39 @@ public final class SnapshotMetadata {
     }
 
     public void addTo(Methods methods) {
-        methods.addStream(
-                "SnapshotMetadata/GetMetadataAllocated", GetAllocated.class, this::allocated);
-        methods.addStream("SnapshotMetadata/GetMetadataDelta", GetDelta.class, this::delta);
+        methods.addStream(GetMetadataAllocatedRequest.parser(), this::allocated);
+        methods.addStream(GetMetadataDeltaRequest.parser(), this::delta);
     }
 
-    private void allocated(GetAllocated request, Consumer<Record> responses) {
-        SnapshotName name = Names.snapshot(Requests.required(request.snapshot(), "snapshot_id"));
+    private void allocated(GetMetadataAllocatedRequest request, Consumer<Message> responses) {
+        SnapshotName name =
+                Names.snapshot(Requests.required(request.getSnapshotId(), "snapshot_id"));
         SnapshotSource source = source(name);
         Batches batches =
                 new Batches(
                         source.snapshot().sizeBytes(),
-                        request.startingOffset(),
-                        request.maxResults(),
+                        request.getStartingOffset(),
+                        request.getMaxResults(),
                         responses);
         source.allocated(batches.firstBlockOffset(), batches::add);
         checkStillExists(name, source);
         batches.finish();
     }
 
-    private void delta(GetDelta request, Consumer<Record> responses) {
-        Requests.required(request.base(), "base_snapshot_id");
+    private void delta(GetMetadataDeltaRequest request, Consumer<Message> responses) {
+        Requests.required(request.getBaseSnapshotId(), "base_snapshot_id");
         SnapshotName target =
-                Names.snapshot(Requests.required(request.target(), "target_snapshot_id"));
-        SnapshotName baseName = Names.snapshot(request.base());
+                Names.snapshot(
+                        Requests.required(request.getTargetSnapshotId(), "target_snapshot_id"));
+        SnapshotName baseName = Names.snapshot(request.getBaseSnapshotId());
         NamedSnapshot.taken(cluster, baseName); // throws NOT_FOUND, whichever volume it names
         SnapshotSource source = source(target);
         SnapshotRow base = new SnapshotDiff(cluster.access()).base(baseName, source);
         Batches batches =
                 new Batches(
                         source.snapshot().sizeBytes(),
-                        request.startingOffset(),
-                        request.maxResults(),
+                        request.getStartingOffset(),
+                        request.getMaxResults(),
                         responses);
         source.changes(
                 SnapshotMark.of(base),
@@ -110,14 +112,14 @@ public final class SnapshotMetadata {
         private final long capacityBytes;
         private final long startingOffset;
         private final int maxResults;
-        private final Consumer<Record> responses;
-        private final List<BlockRange> pending = new ArrayList<>();
+        private final Consumer<Message> responses;
+        private final List<BlockMetadata> pending = new ArrayList<>();
 
         Batches(
                 long capacityBytes,
                 long startingOffset,
                 int maxResults,
-                Consumer<Record> responses) {
+                Consumer<Message> responses) {
             if (maxResults < 0) {
                 throw Requests.invalid("'max_results' must not be negative");
             }
@@ -144,7 +146,11 @@ public final class SnapshotMetadata {
             if (pending.size() == maxResults) {
                 send();
             }
-            pending.add(new BlockRange(run.offset(), run.length()));
+            pending.add(
+                    BlockMetadata.newBuilder()
+                            .setByteOffset(run.offset())
+                            .setSizeBytes(run.length())
+                            .build());
         }
 
         /** Sends the last response. Even one without ranges tells the caller the capacity. */
@@ -153,11 +159,13 @@ public final class SnapshotMetadata {
         }
 
         private void send() {
+            // A GetMetadataAllocatedResponse has the same fields.
             responses.accept(
-                    new BlockRanges(
-                            SnapshotMetadataCalls.VARIABLE_LENGTH,
-                            capacityBytes,
-                            List.copyOf(pending)));
+                    GetMetadataDeltaResponse.newBuilder()
+                            .setBlockMetadataType(BlockMetadataType.VARIABLE_LENGTH)
+                            .setVolumeCapacityBytes(capacityBytes)
+                            .addAllBlockMetadata(pending)
+                            .build());
             pending.clear();
         }
     }

@@ -1,15 +1,17 @@
 package io.ashlar.ops.csi.controller;
 
+import csi.v1.Csi.GetSnapshotResponse;
+import csi.v1.Csi.GetSnapshotRequest;
+import csi.v1.Csi.ListSnapshotsResponse;
+import csi.v1.Csi.ListSnapshotsRequest;
+import csi.v1.Csi.DeleteSnapshotRequest;
+import csi.v1.Csi.CreateSnapshotResponse;
+import csi.v1.Csi.CreateSnapshotRequest;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.ops.csi.message.ControllerCalls;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateSnapshot;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.ControllerCalls.ListSnapshots;
-import io.ashlar.ops.csi.message.ControllerCalls.Taken;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.NamedSnapshot;
@@ -18,7 +20,6 @@ import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.Requests;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -38,20 +39,19 @@ public final class Snapshots {
     }
 
     public void addTo(Methods methods) {
-        methods.add("Controller/CreateSnapshot", CreateSnapshot.class, this::create);
-        methods.add(
-                "Controller/DeleteSnapshot", ControllerCalls.DeleteSnapshot.class, this::delete);
-        methods.add("Controller/ListSnapshots", ListSnapshots.class, this::list);
-        methods.add("Controller/GetSnapshot", ControllerCalls.GetSnapshot.class, this::get);
+        methods.add(CreateSnapshotRequest.parser(), this::create);
+        methods.addAction(DeleteSnapshotRequest.parser(), this::delete);
+        methods.add(ListSnapshotsRequest.parser(), this::list);
+        methods.add(GetSnapshotRequest.parser(), this::get);
     }
 
-    private Taken create(CreateSnapshot wanted) {
-        String volume = Requests.required(wanted.volume(), "source_volume_id");
-        String name = Names.ofSnapshot(Requests.required(wanted.name(), "name"));
-        Requests.known(wanted.parameters().keySet(), Set.of());
+    private CreateSnapshotResponse create(CreateSnapshotRequest wanted) {
+        String volume = Requests.required(wanted.getSourceVolumeId(), "source_volume_id");
+        String name = Names.ofSnapshot(Requests.required(wanted.getName(), "name"));
+        Requests.known(wanted.getParametersMap().keySet(), Set.of());
         List<NamedSnapshot> taken =
                 takeOnce(name, Set.of(volume), () -> cluster.take(new SnapshotName(volume, name)));
-        return response(taken.getFirst());
+        return CreateSnapshotResponse.newBuilder().setSnapshot(taken.getFirst().message()).build();
     }
 
     /**
@@ -103,19 +103,15 @@ public final class Snapshots {
         return own;
     }
 
-    private static Taken response(NamedSnapshot snapshot) {
-        return new Taken(Optional.of(snapshot.message()));
+    private GetSnapshotResponse get(GetSnapshotRequest which) {
+        SnapshotName name = Names.snapshot(Requests.required(which.getSnapshotId(), "snapshot_id"));
+        return GetSnapshotResponse.newBuilder()
+                .setSnapshot(NamedSnapshot.taken(cluster, name).message())
+                .build();
     }
 
-    private Taken get(ControllerCalls.GetSnapshot which) {
-        return response(
-                NamedSnapshot.taken(
-                        cluster,
-                        Names.snapshot(Requests.required(which.snapshot(), "snapshot_id"))));
-    }
-
-    private Done delete(ControllerCalls.DeleteSnapshot which) {
-        String id = Requests.required(which.snapshot(), "snapshot_id");
+    private void delete(DeleteSnapshotRequest which) {
+        String id = Requests.required(which.getSnapshotId(), "snapshot_id");
         SnapshotName.of(id)
                 .ifPresent(name -> {
                     if (Names.isOfGroup(name.snapshot())
@@ -126,28 +122,32 @@ public final class Snapshots {
                     }
                     cluster.delete(name);
                 });
-        return new Done();
     }
 
-    private ControllerCalls.Snapshots list(ListSnapshots request) {
+    private ListSnapshotsResponse list(ListSnapshotsRequest request) {
         List<NamedSnapshot> candidates =
-                request.snapshot().isEmpty()
-                        ? NamedSnapshot.ofVolume(cluster, request.volume())
-                        : SnapshotName.of(request.snapshot())
+                request.getSnapshotId().isEmpty()
+                        ? NamedSnapshot.ofVolume(cluster, request.getSourceVolumeId())
+                        : SnapshotName.of(request.getSnapshotId())
                                 .flatMap(name -> NamedSnapshot.find(cluster, name))
                                 .stream()
                                 .toList();
         List<NamedSnapshot> wanted =
                 candidates.stream()
                         .filter(each ->
-                                request.volume().isEmpty()
-                                        || request.volume().equals(each.volume()))
+                                request.getSourceVolumeId().isEmpty()
+                                        || request.getSourceVolumeId().equals(each.volume()))
                         .filter(each -> each.row().taken() && !Names.isOfSource(each.row().name()))
                         .filter(each -> each.id().length() <= MAX_ID_LENGTH)
                         .toList();
         Page<NamedSnapshot> page =
-                Page.of(wanted, each -> each.row().id().value(), request.most(), request.from());
-        return new ControllerCalls.Snapshots(
-                page.rows().stream().map(Snapshots::response).toList(), page.next());
+                Page.of(
+                        wanted,
+                        each -> each.row().id().value(),
+                        request.getMaxEntries(),
+                        request.getStartingToken());
+        var response = ListSnapshotsResponse.newBuilder().setNextToken(page.next());
+        page.rows().forEach(each -> response.addEntriesBuilder().setSnapshot(each.message()));
+        return response.build();
     }
 }

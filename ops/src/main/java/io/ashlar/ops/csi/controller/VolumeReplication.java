@@ -1,5 +1,21 @@
 package io.ashlar.ops.csi.controller;
 
+import replication.Replication.ReplicationSource;
+import replication.Replication.GetVolumeReplicationInfoResponse;
+import replication.Replication.GetVolumeReplicationInfoRequest;
+import replication.Replication.ResyncVolumeResponse;
+import replication.Replication.ResyncVolumeRequest;
+import replication.Replication.DemoteVolumeRequest;
+import replication.Replication.PromoteVolumeRequest;
+import replication.Replication.DisableVolumeReplicationRequest;
+import replication.Replication.EnableVolumeReplicationRequest;
+import static replication.Replication.GetVolumeReplicationInfoResponse.Status.HEALTHY;
+import static replication.Replication.GetVolumeReplicationInfoResponse.Status.DEGRADED;
+import static replication.Replication.GetVolumeReplicationInfoResponse.Status.ERROR;
+import identity.IdentityOuterClass.GetCapabilitiesResponse;
+import identity.IdentityOuterClass.GetCapabilitiesRequest;
+import identity.IdentityOuterClass.Capability;
+import io.ashlar.ops.csi.service.Responses;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -13,18 +29,6 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationStatus;
-import io.ashlar.ops.csi.message.IdentityCalls;
-import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
-import io.ashlar.ops.csi.message.ReplicationCalls.AddonCapabilities;
-import io.ashlar.ops.csi.message.ReplicationCalls.AddonCapability;
-import io.ashlar.ops.csi.message.ReplicationCalls.Change;
-import io.ashlar.ops.csi.message.ReplicationCalls.Info;
-import io.ashlar.ops.csi.message.ReplicationCalls.InfoRequest;
-import io.ashlar.ops.csi.message.ReplicationCalls.Resynced;
-import io.ashlar.ops.csi.message.ReplicationCalls.Source;
-import io.ashlar.ops.csi.message.ReplicationCalls.Switch;
-import io.ashlar.ops.csi.message.Snapshot;
-import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
@@ -44,7 +48,7 @@ import java.util.function.Consumer;
  * already.
  */
 public final class VolumeReplication {
-    private static final String SERVICE = "replication.Controller/";
+
     private static final String REMOTE = "remote";
     private static final String INTERVAL = "schedulingInterval";
     private static final String FORCE = "allowForcedPromotion";
@@ -63,61 +67,64 @@ public final class VolumeReplication {
     }
 
     public void addTo(Methods methods) {
-        Optional<IdentityCalls.Service> first = Optional.of(new IdentityCalls.Service(1));
-        methods.add(
-                "identity.Identity/GetCapabilities",
-                Nothing.class,
-                _ ->
-                        new AddonCapabilities(
-                                List.of(
-                                        new AddonCapability(first, Optional.empty()),
-                                        new AddonCapability(Optional.empty(), first))));
-        methods.add(
-                SERVICE + "EnableVolumeReplication",
-                Switch.class,
+        methods.add(GetCapabilitiesRequest.parser(), _ -> capabilities());
+        methods.addAction(
+                EnableVolumeReplicationRequest.parser(),
                 call ->
                         change(
-                                call.id(),
-                                call.source(),
-                                volume -> enable(volume, call.parameters())));
+                                volume(call.getVolumeId(), call.getReplicationSource()),
+                                volume -> enable(volume, call.getParametersMap())));
+        methods.addAction(
+                DisableVolumeReplicationRequest.parser(),
+                call ->
+                        change(
+                                volume(call.getVolumeId(), call.getReplicationSource()),
+                                this::disable));
+        methods.addAction(
+                PromoteVolumeRequest.parser(),
+                call ->
+                        change(
+                                volume(call.getVolumeId(), call.getReplicationSource()),
+                                volume -> promote(volume, call)));
+        methods.addAction(
+                DemoteVolumeRequest.parser(),
+                call ->
+                        change(
+                                volume(call.getVolumeId(), call.getReplicationSource()),
+                                volume -> roles(volume).demote()));
         methods.add(
-                SERVICE + "DisableVolumeReplication",
-                Switch.class,
-                call -> change(call.id(), call.source(), this::disable));
+                ResyncVolumeRequest.parser(),
+                call ->
+                        resync(
+                                volume(call.getVolumeId(), call.getReplicationSource()),
+                                call.getForce()));
         methods.add(
-                SERVICE + "PromoteVolume",
-                Change.class,
-                call -> change(call.id(), call.source(), volume -> promote(volume, call)));
-        methods.add(
-                SERVICE + "DemoteVolume",
-                Change.class,
-                call -> change(call.id(), call.source(), volume -> roles(volume).demote()));
-        methods.add(
-                SERVICE + "ResyncVolume",
-                Change.class,
-                call -> resync(volume(call.id(), call.source()), call.force()));
-        methods.add(
-                SERVICE + "GetVolumeReplicationInfo",
-                InfoRequest.class,
-                call -> info(group(volume(call.id(), call.source()))));
+                GetVolumeReplicationInfoRequest.parser(),
+                call -> info(group(volume(call.getVolumeId(), call.getReplicationSource()))));
     }
 
-    private static String volume(String id, Optional<Source> source) {
+    private static GetCapabilitiesResponse capabilities() {
+        var all = GetCapabilitiesResponse.newBuilder();
+        all.addCapabilitiesBuilder()
+                .getServiceBuilder()
+                .setType(Capability.Service.Type.CONTROLLER_SERVICE);
+        all.addCapabilitiesBuilder()
+                .getVolumeReplicationBuilder()
+                .setType(Capability.VolumeReplication.Type.VOLUME_REPLICATION);
+        return all.build();
+    }
+
+    /** Older callers give an id, and no source. */
+    private static String volume(String id, ReplicationSource source) {
         return Requests.required(
-                source.flatMap(Source::volume).map(Volume.OfVolume::id).orElse(id),
+                source.hasVolume() ? source.getVolume().getVolumeId() : id,
                 "replication_source.volume");
     }
 
     /** No refusal may become FAILED_PRECONDITION, which makes the caller force a promotion. */
-    private Nothing change(String id, Optional<Source> source, Consumer<String> change) {
-        String volume = volume(id, source);
+    private void change(String volume, Consumer<String> change) {
         try {
-            return locks.run(
-                    volume,
-                    () -> {
-                        change.accept(volume);
-                        return new Nothing();
-                    });
+            locks.run(volume, () -> change.accept(volume));
         } catch (StorageException e) {
             throw e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID
                     ? e
@@ -179,17 +186,17 @@ public final class VolumeReplication {
                                 Answer.Done.class));
     }
 
-    private void promote(String volume, Change call) {
+    private void promote(String volume, PromoteVolumeRequest call) {
         try {
             roles(volume).promote(false, PROMOTION_TIMEOUT);
         } catch (StorageException e) {
             ReplicationGroups.Found group = group(volume);
             if (e.code() != ErrorCode.CONFLICT
                     || !isPrimaryLost(group)
-                    || !Boolean.parseBoolean(call.parameters().get(FORCE))) {
+                    || !Boolean.parseBoolean(call.getParametersMap().get(FORCE))) {
                 throw e;
             }
-            if (!call.force()) {
+            if (!call.getForce()) {
                 throw new CallFailure(Status.FAILED_PRECONDITION, group.row().status().failure());
             }
             roles(volume).promote(true, PROMOTION_TIMEOUT);
@@ -204,13 +211,13 @@ public final class VolumeReplication {
                 && !row.status().peerRole().equals(Optional.of(GroupRole.DEMOTED));
     }
 
-    private Resynced resync(String volume, boolean force) {
+    private ResyncVolumeResponse resync(String volume, boolean force) {
         ReplicationRow row = group(volume).row();
         ReplicationState state = row.state();
         if (force && row.isSplit() && state.role() == GroupRole.DEMOTED) {
             roles(volume).rejoin();
         }
-        return new Resynced(
+        boolean ready =
                 switch (state.role()) {
                     case PRIMARY, PROMOTING -> false;
                     case DEMOTED ->
@@ -222,29 +229,30 @@ public final class VolumeReplication {
                                                                     > point.atMillis())
                                             .isPresent();
                     case REPLICA -> group(volume).hasCaughtUp();
-                });
+                };
+        return ResyncVolumeResponse.newBuilder().setReady(ready).build();
     }
 
-    private static Info info(ReplicationGroups.Found group) {
+    private static GetVolumeReplicationInfoResponse info(ReplicationGroups.Found group) {
         ReplicationRow row = group.row();
         ReplicationStatus status = row.status();
         if (status.syncedMillis() == 0) {
             throw new CallFailure(
                     Status.NOT_FOUND, "the replica of group '" + row.name() + "' has no point yet");
         }
-        int health =
+        GetVolumeReplicationInfoResponse.Status health =
                 row.isSplit()
-                        ? 3
-                        : row.isLate(group.nowMillis()) || !status.failure().isEmpty() ? 2 : 1;
-        return new Info(
-                time(status.syncedMillis()),
-                time(status.lastMillis()),
-                status.lastBytes(),
-                health,
-                (group.report().state() + " " + status.failure()).strip());
-    }
-
-    private static Optional<Snapshot.Time> time(long millis) {
-        return Optional.of(new Snapshot.Time(millis / 1000, (int) (millis % 1000) * 1_000_000));
+                        ? ERROR
+                        : row.isLate(group.nowMillis()) || !status.failure().isEmpty()
+                                ? DEGRADED
+                                : HEALTHY;
+        var info = GetVolumeReplicationInfoResponse.newBuilder();
+        Duration last = Duration.ofMillis(status.lastMillis());
+        info.getLastSyncDurationBuilder().setSeconds(last.toSeconds()).setNanos(last.toNanosPart());
+        return info.setLastSyncTime(Responses.timestamp(status.syncedMillis()))
+                .setLastSyncBytes(status.lastBytes())
+                .setStatus(health)
+                .setStatusMessage((group.report().state() + " " + status.failure()).strip())
+                .build();
     }
 }

@@ -1,5 +1,21 @@
 package io.ashlar.ops.csi.controller;
 
+import com.google.protobuf.Int64Value;
+import csi.v1.Csi.ControllerExpandVolumeResponse;
+import csi.v1.Csi.ControllerExpandVolumeRequest;
+import csi.v1.Csi.GetCapacityResponse;
+import csi.v1.Csi.GetCapacityRequest;
+import csi.v1.Csi.ControllerModifyVolumeRequest;
+import csi.v1.Csi.ValidateVolumeCapabilitiesResponse;
+import csi.v1.Csi.ValidateVolumeCapabilitiesRequest;
+import csi.v1.Csi.DeleteVolumeRequest;
+import csi.v1.Csi.Topology;
+import csi.v1.Csi.CapacityRange;
+import csi.v1.Csi.VolumeCapability;
+import csi.v1.Csi.CreateVolumeResponse;
+import csi.v1.Csi.VolumeContentSource;
+import csi.v1.Csi.CreateVolumeRequest;
+import csi.v1.Csi.Volume;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.VolumeKey;
@@ -26,21 +42,6 @@ import io.ashlar.ops.csi.claim.Claims;
 import io.ashlar.ops.csi.claim.Restores;
 import io.ashlar.ops.csi.claim.Sizes;
 import io.ashlar.ops.csi.claim.StorageClass;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls;
-import io.ashlar.ops.csi.message.ControllerCalls.Capacity;
-import io.ashlar.ops.csi.message.ControllerCalls.Confirmed;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
-import io.ashlar.ops.csi.message.ControllerCalls.Created;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.ControllerCalls.Expanded;
-import io.ashlar.ops.csi.message.ControllerCalls.GetCapacity;
-import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
-import io.ashlar.ops.csi.message.ControllerCalls.Validate;
-import io.ashlar.ops.csi.message.ControllerCalls.Validated;
-import io.ashlar.ops.csi.message.Volume;
-import io.ashlar.ops.csi.message.Volume.Range;
-import io.ashlar.ops.csi.message.Volume.Source;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.NamedSnapshot;
@@ -57,8 +58,6 @@ import java.util.stream.Stream;
 
 /** The Controller calls that create, clone, change and delete volumes. */
 public final class Volumes {
-
-    private static final Range ANY = new Range(0, 0);
 
     private final ClusterCalls cluster;
 
@@ -85,29 +84,30 @@ public final class Volumes {
     }
 
     public void addTo(Methods methods) {
-        methods.add("Controller/CreateVolume", CreateVolume.class, this::create);
-        methods.add("Controller/DeleteVolume", OneVolume.class, this::delete);
-        methods.add("Controller/ControllerExpandVolume", ControllerCalls.Expand.class, this::grow);
-        methods.add(
-                "Controller/ControllerModifyVolume", ControllerCalls.Modify.class, this::modify);
-        methods.add("Controller/ValidateVolumeCapabilities", Validate.class, this::validate);
-        methods.add("Controller/GetCapacity", GetCapacity.class, this::capacity);
+        methods.add(CreateVolumeRequest.parser(), this::create);
+        methods.addAction(DeleteVolumeRequest.parser(), this::delete);
+        methods.add(ControllerExpandVolumeRequest.parser(), this::grow);
+        methods.addAction(ControllerModifyVolumeRequest.parser(), this::modify);
+        methods.add(ValidateVolumeCapabilitiesRequest.parser(), this::validate);
+        methods.add(GetCapacityRequest.parser(), this::capacity);
     }
 
     // ---- creating ----
 
-    private Created create(CreateVolume wanted) {
-        String name = Names.of(Requests.required(wanted.name(), "name"));
-        List<Capability> uses = Requests.required(wanted.capabilities());
+    private CreateVolumeResponse create(CreateVolumeRequest wanted) {
+        String name = Names.of(Requests.required(wanted.getName(), "name"));
+        List<VolumeCapability> uses = Requests.required(wanted.getVolumeCapabilitiesList());
         uses.forEach(sharing::check);
-        VolumePolicy policy = StorageClass.policy(wanted.parameters(), wanted.mutable());
-        List<Volume.Topology> usedFrom = zones.ofVolume(wanted.topology());
+        VolumePolicy policy =
+                StorageClass.policy(wanted.getParametersMap(), wanted.getModifiableParametersMap());
+        List<Topology> usedFrom =
+                zones.ofVolume(wanted.getAccessibilityRequirements().getRequisiteList());
         return locks.run(
                 name,
                 () -> {
                     Claims.Prepared prepared = claims.prepare(name, wanted, policy);
                     // An interrupted call may have left its snapshot, which has outdated content.
-                    deleteSourceSnapshot(name, wanted.source());
+                    deleteSourceSnapshot(name, wanted.getVolumeContentSource());
                     Optional<VolumeView> found = find(name);
                     prepared.restoredFrom()
                             .ifPresent(backup ->
@@ -118,23 +118,27 @@ public final class Volumes {
                                     .orElseGet(() -> makeOnce(name, wanted, uses, policy));
                     complete(name, wanted);
                     prepared.completion().run();
-                    return new Created(
-                            Optional.of(
-                                    new Volume(
-                                            made.volume().sizeBytes(),
-                                            name,
-                                            StorageClass.volumeContext(wanted.parameters()),
-                                            wanted.source(),
-                                            usedFrom)));
+                    Volume.Builder volume =
+                            Volume.newBuilder()
+                                    .setCapacityBytes(made.volume().sizeBytes())
+                                    .setVolumeId(name)
+                                    .putAllVolumeContext(
+                                            StorageClass.volumeContext(wanted.getParametersMap()))
+                                    .addAllAccessibleTopology(usedFrom);
+                    if (wanted.hasVolumeContentSource()) {
+                        volume.setContentSource(wanted.getVolumeContentSource());
+                    }
+                    return CreateVolumeResponse.newBuilder().setVolume(volume).build();
                 });
     }
 
-    private static VolumeSettings settings(CreateVolume wanted) {
-        return StorageClass.settings(wanted.parameters(), wanted.mutable());
+    private static VolumeSettings settings(CreateVolumeRequest wanted) {
+        return StorageClass.settings(
+                wanted.getParametersMap(), wanted.getModifiableParametersMap());
     }
 
     /** Sets what a restore, or an interrupted call of an earlier version, has left out. */
-    private void complete(String name, CreateVolume wanted) {
+    private void complete(String name, CreateVolumeRequest wanted) {
         VolumeSettings rest =
                 settings(wanted).only(setting -> setting.storage() != VolumeSetting.Storage.POLICY);
         if (!rest.isEmpty()) {
@@ -147,7 +151,10 @@ public final class Volumes {
     }
 
     private VolumeView makeOnce(
-            String name, CreateVolume wanted, List<Capability> uses, VolumePolicy policy) {
+            String name,
+            CreateVolumeRequest wanted,
+            List<VolumeCapability> uses,
+            VolumePolicy policy) {
         try {
             return make(name, wanted, uses, policy);
         } catch (StorageException e) {
@@ -167,12 +174,13 @@ public final class Volumes {
         return cluster.ask(new Query.ShowVolume(name), Answer.Volume.class).view();
     }
 
-    private VolumeView compatible(VolumeView existing, CreateVolume wanted, VolumePolicy policy) {
+    private VolumeView compatible(
+            VolumeView existing, CreateVolumeRequest wanted, VolumePolicy policy) {
         long size = existing.volume().sizeBytes();
         VolumePolicy kept = existing.volume().policy().withMinCopiesDeferred(false);
-        if (!Sizes.fit(wanted.range().orElse(ANY), size)
+        if (!Sizes.fit(wanted.getCapacityRange(), size)
                 || !kept.equals(policy.withKey(kept.key()))
-                || (StorageClass.encrypted(wanted.parameters()) && kept.key().isEmpty())) {
+                || (StorageClass.encrypted(wanted.getParametersMap()) && kept.key().isEmpty())) {
             throw new CallFailure(
                     Status.ALREADY_EXISTS,
                     "volume '%s' exists with %s and %d mirrors%s"
@@ -183,7 +191,7 @@ public final class Volumes {
                                     kept.key().isPresent() ? ", encrypted" : ""));
         }
         Optional<String> source = ContentSource.of(cluster, existing.volume());
-        if (!source.equals(wanted.source().map(ContentSource::id))) {
+        if (!source.equals(ContentSource.of(wanted))) {
             throw new CallFailure(
                     Status.ALREADY_EXISTS,
                     "volume '%s' exists with %s"
@@ -196,10 +204,14 @@ public final class Volumes {
     }
 
     private VolumeView make(
-            String name, CreateVolume wanted, List<Capability> uses, VolumePolicy policy) {
-        boolean encrypted = StorageClass.encrypted(wanted.parameters());
-        Range range = wanted.range().orElse(ANY);
-        if (wanted.source().isEmpty()) {
+            String name,
+            CreateVolumeRequest wanted,
+            List<VolumeCapability> uses,
+            VolumePolicy policy) {
+        boolean encrypted = StorageClass.encrypted(wanted.getParametersMap());
+        CapacityRange range = wanted.getCapacityRange();
+        Optional<String> source = ContentSource.of(wanted);
+        if (source.isEmpty()) {
             long size = Sizes.of(range, Sizes.least(uses));
             return new VolumeCreation(cluster, settings(wanted), Map.of())
                     .create(
@@ -208,11 +220,10 @@ public final class Volumes {
                             0,
                             encrypted ? policy.withKey(Optional.of(newKey(keys))) : policy);
         }
-        Source source = wanted.source().get();
-        if (source.snapshot().isPresent()) {
-            return copy(name, Names.snapshot(source.snapshot().get().id()), range, policy, wanted);
+        if (wanted.getVolumeContentSource().hasSnapshot()) {
+            return copy(name, Names.snapshot(source.get()), range, policy, wanted);
         }
-        SnapshotName temporary = new SnapshotName(ContentSource.id(source), Names.ofSource(name));
+        SnapshotName temporary = new SnapshotName(source.get(), Names.ofSource(name));
         try {
             cluster.take(temporary);
         } catch (StorageException e) {
@@ -248,23 +259,29 @@ public final class Volumes {
      * Deletes the temporary snapshot of a clone's source volume, if there is one. Its blocks are
      * kept, and shared, while the clone needs them.
      */
-    private void deleteSourceSnapshot(String made, Optional<Source> source) {
-        source.flatMap(Source::volume)
-                .map(volume -> new SnapshotName(volume.id(), Names.ofSource(made)))
-                .ifPresent(cluster::delete);
+    private void deleteSourceSnapshot(String made, VolumeContentSource source) {
+        if (source.hasVolume()) {
+            cluster.delete(
+                    new SnapshotName(source.getVolume().getVolumeId(), Names.ofSource(made)));
+        }
     }
 
     private VolumeView copy(
-            String name, SnapshotName from, Range range, VolumePolicy policy, CreateVolume wanted) {
+            String name,
+            SnapshotName from,
+            CapacityRange range,
+            VolumePolicy policy,
+            CreateVolumeRequest wanted) {
         SnapshotRow row = NamedSnapshot.taken(cluster, from).row();
-        long size = range.required() == 0 ? row.sizeBytes() : Sizes.of(range, row.sizeBytes());
+        long size =
+                range.getRequiredBytes() == 0 ? row.sizeBytes() : Sizes.of(range, row.sizeBytes());
         if (!Sizes.fit(range, size)) {
             throw new CallFailure(
                     Status.OUT_OF_RANGE,
                     "'%s' has a size of %s; a clone cannot be smaller"
                             .formatted(from, new ByteSize(row.sizeBytes())));
         }
-        if (StorageClass.encrypted(wanted.parameters())
+        if (StorageClass.encrypted(wanted.getParametersMap())
                 && cluster.volumeOrRetained(from.volume()).volume().policy().key().isEmpty()) {
             throw Requests.invalid(
                     "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
@@ -285,9 +302,9 @@ public final class Volumes {
 
     // ---- deleting, changing and capacity ----
 
-    private Done delete(OneVolume which) {
-        String name = Requests.required(which.volume(), "volume_id");
-        return locks.run(
+    private void delete(DeleteVolumeRequest which) {
+        String name = Requests.required(which.getVolumeId(), "volume_id");
+        locks.run(
                 name,
                 () -> {
                     find(name).ifPresent(view -> checkNotProtected(view.volume()));
@@ -305,7 +322,6 @@ public final class Volumes {
                             throw e;
                         }
                     }
-                    return new Done();
                 });
     }
 
@@ -333,28 +349,35 @@ public final class Volumes {
     }
 
     /** Returns when the volume's coordinator uses the new policy. Mirrors are copied afterwards. */
-    private Done modify(ControllerCalls.Modify wanted) {
-        String name = Requests.required(wanted.volume(), "volume_id");
-        return locks.run(
+    private void modify(ControllerModifyVolumeRequest wanted) {
+        String name = Requests.required(wanted.getVolumeId(), "volume_id");
+        locks.run(
                 name,
                 () -> {
                     VolumePolicy _ =
-                            StorageClass.modified(view(name).volume().policy(), wanted.mutable());
-                    change(name, StorageClass.settings(Map.of(), wanted.mutable()));
-                    return new Done();
+                            StorageClass.modified(
+                                    view(name).volume().policy(),
+                                    wanted.getModifiableParametersMap());
+                    change(
+                            name,
+                            StorageClass.settings(Map.of(), wanted.getModifiableParametersMap()));
                 });
     }
 
-    private Expanded grow(ControllerCalls.Expand wanted) {
-        String name = Names.volumeOf(Requests.required(wanted.volume(), "volume_id"));
-        Range range =
-                wanted.range().orElseThrow(() -> Requests.invalid("'capacity_range' is missing"));
-        wanted.capability().ifPresent(use -> Requests.required(Optional.of(use)));
+    private ControllerExpandVolumeResponse grow(ControllerExpandVolumeRequest wanted) {
+        String name = Names.volumeOf(Requests.required(wanted.getVolumeId(), "volume_id"));
+        if (!wanted.hasCapacityRange()) {
+            throw Requests.invalid("'capacity_range' is missing");
+        }
+        CapacityRange range = wanted.getCapacityRange();
+        boolean shared =
+                wanted.hasVolumeCapability()
+                        && Sharing.isNeeded(Requests.required(wanted.getVolumeCapability()));
         return locks.run(
                 name,
                 () -> {
                     long has = view(name).volume().sizeBytes();
-                    long size = range.required() <= has ? has : Sizes.of(range, has);
+                    long size = range.getRequiredBytes() <= has ? has : Sizes.of(range, has);
                     if (!Sizes.fit(range, size)) {
                         throw new CallFailure(
                                 Status.OUT_OF_RANGE,
@@ -362,37 +385,39 @@ public final class Volumes {
                                         .formatted(name, new ByteSize(has)));
                     }
                     cluster.grow(name, size); // even if unchanged: nodes may not know the size yet
-                    if (wanted.capability().filter(Sharing::isNeeded).isPresent()) {
+                    if (shared) {
                         sharing.grow(name, size);
-                        return new Expanded(size, false);
                     }
                     // Also for raw block volumes: a loop device does not follow its file or disk.
-                    return new Expanded(size, true);
+                    return ControllerExpandVolumeResponse.newBuilder()
+                            .setCapacityBytes(size)
+                            .setNodeExpansionRequired(!shared)
+                            .build();
                 });
     }
 
-    private Validated validate(Validate request) {
-        String name = Requests.required(request.volume(), "volume_id");
-        if (request.capabilities().isEmpty()) {
+    private ValidateVolumeCapabilitiesResponse validate(ValidateVolumeCapabilitiesRequest request) {
+        String name = Requests.required(request.getVolumeId(), "volume_id");
+        if (request.getVolumeCapabilitiesList().isEmpty()) {
             throw Requests.invalid("'volume_capabilities' is missing");
         }
         VolumePolicy policy = view(name).volume().policy();
         Optional<String> problem =
-                request.capabilities().stream()
+                request.getVolumeCapabilitiesList().stream()
                         .flatMap(use ->
                                 Requests.problem(use).or(() -> sharing.problem(use)).stream())
                         .findFirst()
-                        .or(() -> problem(policy, request.mutable()));
-        return problem.isPresent()
-                ? new Validated(Optional.empty(), problem.get())
-                : new Validated(
-                        Optional.of(
-                                new Confirmed(
-                                        request.context(),
-                                        request.capabilities(),
-                                        request.parameters(),
-                                        request.mutable())),
-                        "");
+                        .or(() -> problem(policy, request.getModifiableParametersMap()));
+        var response = ValidateVolumeCapabilitiesResponse.newBuilder();
+        if (problem.isPresent()) {
+            return response.setMessage(problem.get()).build();
+        }
+        response.getConfirmedBuilder()
+                .putAllVolumeContext(request.getVolumeContextMap())
+                .addAllVolumeCapabilities(request.getVolumeCapabilitiesList())
+                .putAllParameters(request.getParametersMap())
+                .putAllModifiableParameters(request.getModifiableParametersMap());
+        return response.build();
     }
 
     /** Why a volume cannot take these mutable parameters; empty if it can. */
@@ -405,15 +430,17 @@ public final class Volumes {
         }
     }
 
-    private Capacity capacity(GetCapacity request) {
-        VolumePolicy policy = StorageClass.policy(request.parameters(), Map.of());
+    private GetCapacityResponse capacity(GetCapacityRequest request) {
+        VolumePolicy policy = StorageClass.policy(request.getParametersMap(), Map.of());
         FreeCapacity free =
-                zones.serves(request.topology())
+                !request.hasAccessibleTopology() || zones.serves(request.getAccessibleTopology())
                         ? FreeCapacity.of(
                                 cluster.ask(new Query.ListServers(true), Answer.Servers.class),
                                 policy)
                         : FreeCapacity.NONE;
-        return new Capacity(
-                free.availableBytes(), Optional.of(new ControllerCalls.Bytes(free.largestBytes())));
+        return GetCapacityResponse.newBuilder()
+                .setAvailableCapacity(free.availableBytes())
+                .setMaximumVolumeSize(Int64Value.of(free.largestBytes()))
+                .build();
     }
 }

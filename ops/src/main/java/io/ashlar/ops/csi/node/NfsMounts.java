@@ -1,19 +1,15 @@
 package io.ashlar.ops.csi.node;
 
+import csi.v1.Csi.NodeExpandVolumeResponse;
+import csi.v1.Csi.NodeExpandVolumeRequest;
+import csi.v1.Csi.NodeGetVolumeStatsResponse;
+import csi.v1.Csi.NodeGetVolumeStatsRequest;
+import csi.v1.Csi.NodePublishVolumeRequest;
+import csi.v1.Csi.NodeStageVolumeRequest;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.NodeCalls.Expand;
-import io.ashlar.ops.csi.message.NodeCalls.Expanded;
-import io.ashlar.ops.csi.message.NodeCalls.Leave;
-import io.ashlar.ops.csi.message.NodeCalls.Publish;
-import io.ashlar.ops.csi.message.NodeCalls.Stage;
-import io.ashlar.ops.csi.message.NodeCalls.Stats;
-import io.ashlar.ops.csi.message.NodeCalls.Usages;
-import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.nfs.MountOptions;
 import io.ashlar.ops.csi.nfs.NfsServer;
 import io.ashlar.ops.csi.nfs.Share;
@@ -24,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
@@ -70,23 +65,21 @@ final class NfsMounts {
         return TIMEOUT.end(arguments.toArray(String[]::new));
     }
 
-    Done stage(Stage request) {
-        String volume = Requests.required(request.volume(), "volume_id");
-        Path staging = Path.of(Requests.required(request.staging(), "staging_target_path"));
+    void stage(NodeStageVolumeRequest request) {
+        String volume = Requests.required(request.getVolumeId(), "volume_id");
+        Path staging =
+                Path.of(Requests.required(request.getStagingTargetPath(), "staging_target_path"));
         List<String> flags =
-                Requests.required(request.capability())
-                        .mount()
-                        .map(Capability.Mount::flags)
-                        .orElse(List.of());
-        String address = Share.normalize(request.published().getOrDefault(NfsServer.ADDRESS, ""));
-        return locks.run(
+                Requests.required(request.getVolumeCapability()).getMount().getMountFlagsList();
+        String address =
+                Share.normalize(request.getPublishContextMap().getOrDefault(NfsServer.ADDRESS, ""));
+        locks.run(
                 volume,
                 () -> {
                     if (!isMounted(staging)) {
                         FileSystems.directory(staging);
                         mount(volume, address, staging, MountOptions.ofClient(flags, address));
                     }
-                    return new Done();
                 });
     }
 
@@ -138,13 +131,14 @@ final class NfsMounts {
         }
     }
 
-    Done publish(Publish request) {
-        String volume = Requests.required(request.volume(), "volume_id");
-        Path target = Path.of(Requests.required(request.target(), "target_path"));
+    void publish(NodePublishVolumeRequest request) {
+        String volume = Requests.required(request.getVolumeId(), "volume_id");
+        Path target = Path.of(Requests.required(request.getTargetPath(), "target_path"));
         boolean readOnly =
-                request.readOnly() || Requests.required(request.capability()).mode().readOnly();
-        Path staging = Path.of(request.staging());
-        return locks.run(
+                request.getReadonly()
+                        || Requests.readOnly(Requests.required(request.getVolumeCapability()));
+        Path staging = Path.of(request.getStagingTargetPath());
+        locks.run(
                 volume,
                 () -> {
                     if (!isMounted(staging)) {
@@ -157,15 +151,13 @@ final class NfsMounts {
                                 Status.ALREADY_EXISTS,
                                 target + " is already mounted with another mode");
                     }
-                    return new Done();
                 });
     }
 
     /** Unstages or unpublishes. No data is lost, because NFS flushes a file when it is closed. */
-    Done unmount(Leave request) {
-        Path path = Path.of(request.path());
-        return locks.run(
-                request.volume(),
+    void unmount(String volume, Path path) {
+        locks.run(
+                volume,
                 () -> {
                     if (isMounted(path)) {
                         Tool.Ended ended =
@@ -188,29 +180,26 @@ final class NfsMounts {
                         }
                     }
                     FileSystems.clear(path);
-                    return new Done();
                 });
     }
 
-    Usages stats(Stats request) {
-        Path path = mounted(request.volume(), request.path());
+    NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) {
+        Path path = mounted(request.getVolumeId(), request.getVolumePath());
         Tool.Ended ended = run("stat", "--file-system", Usage.FORMAT, path.toString());
         if (ended.code() == 0) {
-            return new Usages(
-                    Usage.parse(ended.output()),
-                    Optional.of(new Volume.Condition(false, "the NFS server answers")));
+            return Usage.response(Usage.parse(ended.output()), false, "the NFS server answers");
         }
         String cause =
                 ended.code() == KILLED
                         ? "the NFS server does not answer"
                         : "the NFS server refuses this node: " + ended.output().strip();
-        return new Usages(Usage.ofSize(0), Optional.of(new Volume.Condition(true, cause)));
+        return Usage.response(Usage.ofSize(0), true, cause);
     }
 
     /** The server's node grows the file system. */
-    Expanded expand(Expand request) {
-        mounted(request.volume(), request.path());
-        return new Expanded(0);
+    NodeExpandVolumeResponse expand(NodeExpandVolumeRequest request) {
+        mounted(request.getVolumeId(), request.getVolumePath());
+        return NodeExpandVolumeResponse.getDefaultInstance();
     }
 
     private static Path mounted(String volume, String path) {

@@ -1,5 +1,19 @@
 package io.ashlar.ops.csi.node;
 
+import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
+import csi.v1.Csi.NodeExpandVolumeResponse;
+import csi.v1.Csi.NodeExpandVolumeRequest;
+import csi.v1.Csi.NodeGetInfoResponse;
+import csi.v1.Csi.VolumeUsage;
+import csi.v1.Csi.NodeGetVolumeStatsResponse;
+import csi.v1.Csi.NodeGetVolumeStatsRequest;
+import csi.v1.Csi.NodeUnpublishVolumeRequest;
+import csi.v1.Csi.NodePublishVolumeRequest;
+import csi.v1.Csi.NodeUnstageVolumeRequest;
+import csi.v1.Csi.NodeStageVolumeRequest;
+import csi.v1.Csi.Topology;
+import csi.v1.Csi.VolumeCapability;
+import java.util.function.Consumer;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.PublishedName;
@@ -11,19 +25,6 @@ import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.SnapshotSource;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.NodeCalls.Expand;
-import io.ashlar.ops.csi.message.NodeCalls.Expanded;
-import io.ashlar.ops.csi.message.NodeCalls.Info;
-import io.ashlar.ops.csi.message.NodeCalls.Leave;
-import io.ashlar.ops.csi.message.NodeCalls.Publish;
-import io.ashlar.ops.csi.message.NodeCalls.Stage;
-import io.ashlar.ops.csi.message.NodeCalls.Stats;
-import io.ashlar.ops.csi.message.NodeCalls.Usages;
-import io.ashlar.ops.csi.message.Volume;
-import io.ashlar.ops.csi.message.Volume.Topology;
 import io.ashlar.ops.csi.nfs.ShareLayout;
 import io.ashlar.ops.csi.node.Disks.Disk;
 import io.ashlar.ops.csi.node.MountTable.Mounted;
@@ -38,7 +39,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -85,8 +85,13 @@ public final class Node {
         this.reservations = new DeviceReservations(disks);
     }
 
-    Info info() {
-        return new Info(here.id(), here.mostVolumes(), here.topology().get());
+    NodeGetInfoResponse info() {
+        var info =
+                NodeGetInfoResponse.newBuilder()
+                        .setNodeId(here.id())
+                        .setMaxVolumesPerNode(here.mostVolumes());
+        here.topology().get().ifPresent(info::setAccessibleTopology);
+        return info.build();
     }
 
     private static String volume(String id) {
@@ -97,44 +102,44 @@ public final class Node {
         return cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class).view().volume();
     }
 
-    private static String type(Capability capability) {
-        return capability
-                .mount()
-                .map(Capability.Mount::fsType)
-                .filter(type -> !type.isEmpty())
-                .orElse(DEFAULT_FS_TYPE);
+    private static String type(VolumeCapability capability) {
+        String type = capability.getMount().getFsType();
+        return type.isEmpty() ? DEFAULT_FS_TYPE : type;
     }
 
     // ---- staging ----
 
-    Done stage(Stage request) {
-        String volume = volume(request.volume());
-        Path staging = Path.of(Requests.required(request.staging(), "staging_target_path"));
-        Capability capability = Requests.required(request.capability());
+    void stage(NodeStageVolumeRequest request) {
+        String volume = volume(request.getVolumeId());
+        Path staging =
+                Path.of(Requests.required(request.getStagingTargetPath(), "staging_target_path"));
+        VolumeCapability capability = Requests.required(request.getVolumeCapability());
         VolumeRow row = row(volume);
-        String export = request.published().getOrDefault(Publishing.EXPORT, "");
+        String export = request.getPublishContextMap().getOrDefault(Publishing.EXPORT, "");
         if (export.isEmpty()) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION,
                     "'publish_context' has no export: publish it first");
         }
         boolean readOnly =
-                capability.mode().readOnly()
+                Requests.readOnly(capability)
                         || publication(row, export).filter(Publication::readOnly).isPresent();
-        return locks.run(
+        locks.run(
                 volume,
                 () -> {
                     boolean fresh = disks.find(volume).isEmpty();
-                    Path device = attached(row, export, request.published(), readOnly, staging);
+                    Path device =
+                            attached(
+                                    row, export, request.getPublishContextMap(), readOnly, staging);
                     FirstFormat first =
                             new FirstFormat(cluster, row, () -> hasData(volume, export));
                     try {
-                        if (capability.mount().isPresent()) {
+                        if (capability.hasMount()) {
                             reservations.during(
                                     volume,
                                     device,
                                     () -> mount(device, staging, capability, readOnly, first));
-                            if (!Names.isOfNfsServer(request.volume())) {
+                            if (!Names.isOfNfsServer(request.getVolumeId())) {
                                 showOnlyExport(device, staging, readOnly);
                             }
                         }
@@ -147,7 +152,6 @@ public final class Node {
                         }
                         throw e;
                     }
-                    return new Done();
                 });
     }
 
@@ -255,7 +259,6 @@ public final class Node {
                             released.add(volume, disk.get().device());
                         }
                     }
-                    return new Done();
                 });
     }
 
@@ -287,14 +290,18 @@ public final class Node {
     }
 
     private static void mount(
-            Path device, Path staging, Capability capability, boolean readOnly, FirstFormat first) {
+            Path device,
+            Path staging,
+            VolumeCapability capability,
+            boolean readOnly,
+            FirstFormat first) {
         String type = type(capability);
         Optional<Mounted> existing = MountTable.read().at(staging);
         if (existing.isEmpty()) {
             if (!readOnly) {
                 FileSystems.prepare(device, type, first);
             }
-            List<String> flags = capability.mount().map(Capability.Mount::flags).orElse(List.of());
+            List<String> flags = capability.getMount().getMountFlagsList();
             FileSystems.mount(device, staging, type, flags, readOnly);
         } else if (!existing.get().isOf(device) || !existing.get().fsType().equals(type)) {
             throw new CallFailure(
@@ -327,20 +334,21 @@ public final class Node {
     }
 
     /** Runs a call that unmounts a volume, while no trim keeps it busy. */
-    private Done unmounting(String volume, Function<Trims.Pause, Done> call) {
-        return locks.run(
+    private void unmounting(String volume, Consumer<Trims.Pause> call) {
+        locks.run(
                 volume,
                 () -> {
                     try (Trims.Pause pause = trims.pause(volume)) {
-                        return call.apply(pause);
+                        call.accept(pause);
                     }
                 });
     }
 
-    Done unstage(Leave request) {
-        String volume = volume(request.volume());
-        Path staging = Path.of(Requests.required(request.path(), "staging_target_path"));
-        return unmounting(
+    void unstage(NodeUnstageVolumeRequest request) {
+        String volume = volume(request.getVolumeId());
+        Path staging =
+                Path.of(Requests.required(request.getStagingTargetPath(), "staging_target_path"));
+        unmounting(
                 volume,
                 pause -> {
                     detachIfFenced(volume);
@@ -363,7 +371,6 @@ public final class Node {
                     reservations.releaseUnused();
                     knownLost.remove(volume);
                     released.remove(volume);
-                    return new Done();
                 });
     }
 
@@ -394,17 +401,17 @@ public final class Node {
 
     // ---- publishing ----
 
-    Done publish(Publish request) {
-        String volume = volume(request.volume());
-        Path target = Path.of(Requests.required(request.target(), "target_path"));
-        Capability capability = Requests.required(request.capability());
-        if (request.staging().isEmpty()) {
+    void publish(NodePublishVolumeRequest request) {
+        String volume = volume(request.getVolumeId());
+        Path target = Path.of(Requests.required(request.getTargetPath(), "target_path"));
+        VolumeCapability capability = Requests.required(request.getVolumeCapability());
+        if (request.getStagingTargetPath().isEmpty()) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION, "'staging_target_path' is missing: stage it first");
         }
-        Path staging = Path.of(request.staging());
+        Path staging = Path.of(request.getStagingTargetPath());
 
-        return locks.run(
+        locks.run(
                 volume,
                 () -> {
                     Path device = staged(volume);
@@ -412,15 +419,18 @@ public final class Node {
                             volume,
                             device,
                             () -> bind(request, capability, device, staging, target));
-                    return new Done();
                 });
     }
 
     private void bind(
-            Publish request, Capability capability, Path device, Path staging, Path target) {
+            NodePublishVolumeRequest request,
+            VolumeCapability capability,
+            Path device,
+            Path staging,
+            Path target) {
         boolean writable = !Usage.readOnly(device);
-        boolean readOnly = !writable || request.readOnly() || capability.mode().readOnly();
-        boolean block = capability.block().isPresent();
+        boolean readOnly = !writable || request.getReadonly() || Requests.readOnly(capability);
+        boolean block = capability.hasBlock();
         // A read-only mount of a device node does not prevent writes to the device.
         Path exposed = block && readOnly && writable ? LoopDevices.readOnlyOver(device) : device;
         MountTable mounts = MountTable.read();
@@ -431,11 +441,11 @@ public final class Node {
         }
         checkExclusive(device, staging, capability);
         if (block) {
-            reservations.bindNode(volume(request.volume()), device, exposed, target, readOnly);
+            reservations.bindNode(volume(request.getVolumeId()), device, exposed, target, readOnly);
         } else if (mounts.at(staging).filter(mount -> mount.isOf(device)).isPresent()) {
             FileSystems.bind(staging, target, readOnly);
         } else {
-            throw notStaged(request.volume());
+            throw notStaged(request.getVolumeId());
         }
     }
 
@@ -454,9 +464,9 @@ public final class Node {
     }
 
     private static void checkSame(
-            Mounted existing, Path device, Capability capability, boolean readOnly) {
+            Mounted existing, Path device, VolumeCapability capability, boolean readOnly) {
         if (!existing.isOf(device)
-                || existing.isNode(device) != capability.block().isPresent()
+                || existing.isNode(device) != capability.hasBlock()
                 || existing.readOnly() != readOnly) {
             throw new CallFailure(
                     Status.ALREADY_EXISTS,
@@ -464,53 +474,45 @@ public final class Node {
         }
     }
 
-    private static void checkExclusive(Path device, Path staging, Capability capability) {
+    private static void checkExclusive(Path device, Path staging, VolumeCapability capability) {
         boolean alone = mountPoints(device).stream().allMatch(at -> at.equals(staging));
-        if (capability.mode() == AccessMode.SINGLE_NODE_SINGLE_WRITER && !alone) {
+        if (Requests.mode(capability) == Mode.SINGLE_NODE_SINGLE_WRITER && !alone) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION,
                     "another workload has exclusive access to the volume");
         }
     }
 
-    Done unpublish(Leave request) {
-        String volume = volume(request.volume());
-        Path target = Path.of(Requests.required(request.path(), "target_path"));
-        return unmounting(
+    void unpublish(NodeUnpublishVolumeRequest request) {
+        String volume = volume(request.getVolumeId());
+        Path target = Path.of(Requests.required(request.getTargetPath(), "target_path"));
+        unmounting(
                 volume,
                 pause -> {
                     detachIfFenced(volume);
                     pause.release(target);
                     FileSystems.clear(target);
                     reservations.releaseUnused();
-                    return new Done();
                 });
     }
 
     // ---- statistics and expansion ----
 
-    Usages stats(Stats request) {
-        String volume = volume(request.volume());
-        Path path = Path.of(Requests.required(request.path(), "volume_path"));
+    NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) {
+        String volume = volume(request.getVolumeId());
+        Path path = Path.of(Requests.required(request.getVolumePath(), "volume_path"));
         if (disks.isLost(volume)) {
-            return new Usages(
+            return Usage.response(
                     Usage.ofSize(0),
-                    Optional.of(
-                            new Volume.Condition(
-                                    true,
-                                    "the volume's device is gone; this node was probably fenced")));
+                    true,
+                    "the volume's device is gone; this node was probably fenced");
         }
         Disk disk = at(volume, path);
-        return new Usages(
-                Usage.of(path, disk.device()),
-                Optional.of(
-                        fenced(volume, disk)
-                                ? new Volume.Condition(
-                                        true,
-                                        "this node is fenced: the volume is no longer published to"
-                                                + " it")
-                                : new Volume.Condition(
-                                        false, "the volume is published to this node")));
+        List<VolumeUsage> usage = Usage.of(path, disk.device());
+        return fenced(volume, disk)
+                ? Usage.response(
+                        usage, true, "this node is fenced: the volume is no longer published to it")
+                : Usage.response(usage, false, "the volume is published to this node");
     }
 
     /** The volume's disk, which must be mounted at the given path. */
@@ -523,9 +525,9 @@ public final class Node {
                                 "volume '%s' is not mounted at %s".formatted(volume, path)));
     }
 
-    Expanded expand(Expand request) {
-        String volume = volume(request.volume());
-        Path path = Path.of(Requests.required(request.path(), "volume_path"));
+    NodeExpandVolumeResponse expand(NodeExpandVolumeRequest request) {
+        String volume = volume(request.getVolumeId());
+        Path path = Path.of(Requests.required(request.getVolumePath(), "volume_path"));
         return locks.run(
                 volume,
                 () -> {
@@ -536,7 +538,7 @@ public final class Node {
                     }
                     LoopDevices.findReadOnlyOver(disk.device()).ifPresent(LoopDevices::grow);
                     growFileSystem(disk.device());
-                    return new Expanded(bytes);
+                    return NodeExpandVolumeResponse.newBuilder().setCapacityBytes(bytes).build();
                 });
     }
 }

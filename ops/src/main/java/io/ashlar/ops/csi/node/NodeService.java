@@ -1,13 +1,14 @@
 package io.ashlar.ops.csi.node;
 
+import csi.v1.Csi.NodeExpandVolumeRequest;
+import csi.v1.Csi.NodeGetInfoRequest;
+import csi.v1.Csi.NodeGetCapabilitiesRequest;
+import csi.v1.Csi.NodeGetVolumeStatsRequest;
+import csi.v1.Csi.NodeUnpublishVolumeRequest;
+import csi.v1.Csi.NodePublishVolumeRequest;
+import csi.v1.Csi.NodeUnstageVolumeRequest;
+import csi.v1.Csi.NodeStageVolumeRequest;
 import io.ashlar.common.crypt.Sha256;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
-import io.ashlar.ops.csi.message.NodeCalls.Expand;
-import io.ashlar.ops.csi.message.NodeCalls.Leave;
-import io.ashlar.ops.csi.message.NodeCalls.Publish;
-import io.ashlar.ops.csi.message.NodeCalls.Stage;
-import io.ashlar.ops.csi.message.NodeCalls.Stats;
 import io.ashlar.ops.csi.nfs.NfsServer;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.Names;
@@ -37,33 +38,22 @@ public final class NodeService {
     }
 
     public void addTo(Methods methods) {
-        methods.add("Node/NodeGetInfo", Nothing.class, _ -> node.info());
-        methods.add("Node/NodeGetCapabilities", Nothing.class, _ -> ServiceCapabilities.ofNode());
-        methods.add("Node/NodeStageVolume", Stage.class, this::stage);
-        methods.add("Node/NodeUnstageVolume", Leave.class, this::unstage);
+        methods.add(NodeGetInfoRequest.parser(), _ -> node.info());
+        methods.add(NodeGetCapabilitiesRequest.parser(), _ -> ServiceCapabilities.ofNode());
+        methods.addAction(NodeStageVolumeRequest.parser(), this::stage);
+        methods.addAction(NodeUnstageVolumeRequest.parser(), this::unstage);
+        methods.addAction(NodePublishVolumeRequest.parser(), this::publish);
+        methods.addAction(NodeUnpublishVolumeRequest.parser(), this::unpublish);
         methods.add(
-                "Node/NodePublishVolume",
-                Publish.class,
+                NodeGetVolumeStatsRequest.parser(),
                 call ->
-                        isClient(call.volume(), call.staging())
-                                ? nfs.publish(call)
-                                : node.publish(call));
+                        isClient(call.getVolumeId(), call.getVolumePath())
+                                ? nfs.stats(call)
+                                : node.stats(call));
         methods.add(
-                "Node/NodeUnpublishVolume",
-                Leave.class,
+                NodeExpandVolumeRequest.parser(),
                 call ->
-                        isClient(call.volume(), call.path())
-                                ? nfs.unmount(call)
-                                : node.unpublish(call));
-        methods.add(
-                "Node/NodeGetVolumeStats",
-                Stats.class,
-                call -> isClient(call.volume(), call.path()) ? nfs.stats(call) : node.stats(call));
-        methods.add(
-                "Node/NodeExpandVolume",
-                Expand.class,
-                call ->
-                        isClient(call.volume(), call.path())
+                        isClient(call.getVolumeId(), call.getVolumePath())
                                 ? nfs.expand(call)
                                 : node.expand(call));
     }
@@ -79,38 +69,55 @@ public final class NodeService {
         return served.resolve(Sha256.ofText(id));
     }
 
-    private Done stage(Stage call) {
-        if (call.published().containsKey(NfsServer.ADDRESS)) {
-            return nfs.stage(call);
+    private void stage(NodeStageVolumeRequest call) {
+        if (call.getPublishContextMap().containsKey(NfsServer.ADDRESS)) {
+            nfs.stage(call);
+            return;
         }
-        if (call.capability().filter(Sharing::isNeeded).isPresent()) {
+        if (Sharing.isNeeded(call.getVolumeCapability())) {
             throw Requests.invalid(
                     "a file system that several nodes write needs an NFS server: publish it first");
         }
         try {
-            if (Names.isOfNfsServer(call.volume())) {
+            if (Names.isOfNfsServer(call.getVolumeId())) {
                 Files.createDirectories(served);
-                Files.writeString(note(call.volume()), call.volume());
+                Files.writeString(note(call.getVolumeId()), call.getVolumeId());
             } else {
                 // The kubelet does not unstage a server whose staging has failed.
-                Files.deleteIfExists(note(Names.ofNfsServer(call.volume())));
+                Files.deleteIfExists(note(Names.ofNfsServer(call.getVolumeId())));
             }
         } catch (IOException e) {
             throw FileSystems.failure(served, e);
         }
-        return node.stage(call);
+        node.stage(call);
     }
 
-    private Done unstage(Leave call) {
-        if (isClient(call.volume(), call.path())) {
-            return nfs.unmount(call);
+    private void publish(NodePublishVolumeRequest call) {
+        if (isClient(call.getVolumeId(), call.getStagingTargetPath())) {
+            nfs.publish(call);
+        } else {
+            node.publish(call);
         }
-        Done done = node.unstage(call);
+    }
+
+    private void unpublish(NodeUnpublishVolumeRequest call) {
+        if (isClient(call.getVolumeId(), call.getTargetPath())) {
+            nfs.unmount(call.getVolumeId(), Path.of(call.getTargetPath()));
+        } else {
+            node.unpublish(call);
+        }
+    }
+
+    private void unstage(NodeUnstageVolumeRequest call) {
+        if (isClient(call.getVolumeId(), call.getStagingTargetPath())) {
+            nfs.unmount(call.getVolumeId(), Path.of(call.getStagingTargetPath()));
+            return;
+        }
+        node.unstage(call);
         try {
-            Files.deleteIfExists(note(call.volume()));
+            Files.deleteIfExists(note(call.getVolumeId()));
         } catch (IOException e) {
             throw FileSystems.failure(served, e);
         }
-        return done;
     }
 }

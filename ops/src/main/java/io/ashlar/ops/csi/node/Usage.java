@@ -1,6 +1,9 @@
 package io.ashlar.ops.csi.node;
 
-import io.ashlar.ops.csi.message.NodeCalls;
+import csi.v1.Csi.VolumeUsage;
+import csi.v1.Csi.NodeGetVolumeStatsResponse;
+import csi.v1.Csi.VolumeUsage.Unit;
+import io.ashlar.ops.csi.service.Responses;
 import io.ashlar.ops.tool.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,16 +15,13 @@ final class Usage {
 
     static final String FORMAT = "--format=%S %b %f %a %c %d";
 
-    private static final int BYTES = 1;
-    private static final int INODES = 2;
-
     private static final Tool STAT = new Tool("stat", "coreutils");
     private static final Tool BLOCKDEV = new Tool("blockdev", "util-linux");
 
     private Usage() {}
 
     /** The usage of the file system at a path, or just the size of a raw block volume. */
-    static List<NodeCalls.Usage> of(Path path, Path device) {
+    static List<VolumeUsage> of(Path path, Path device) {
         if (!Files.isDirectory(path)) {
             return ofSize(size(device));
         }
@@ -29,7 +29,7 @@ final class Usage {
     }
 
     /** Parses what {@code stat --file-system} prints with {@link #FORMAT}. */
-    static List<NodeCalls.Usage> parse(String output) {
+    static List<VolumeUsage> parse(String output) {
         long[] fields =
                 Stream.of(output.strip().split(" ", -1)).mapToLong(Long::parseLong).toArray();
         long unit = fields[0];
@@ -39,13 +39,30 @@ final class Usage {
         long inodes = fields[4];
         long freeInodes = fields[5];
         return List.of(
-                new NodeCalls.Usage(available * unit, blocks * unit, (blocks - free) * unit, BYTES),
-                new NodeCalls.Usage(freeInodes, inodes, inodes - freeInodes, INODES));
+                usage(available * unit, blocks * unit, (blocks - free) * unit, Unit.BYTES),
+                usage(freeInodes, inodes, inodes - freeInodes, Unit.INODES));
     }
 
     /** The usage of a volume of which only the size is known. */
-    static List<NodeCalls.Usage> ofSize(long bytes) {
-        return List.of(new NodeCalls.Usage(0, bytes, 0, BYTES));
+    static List<VolumeUsage> ofSize(long bytes) {
+        return List.of(usage(0, bytes, 0, Unit.BYTES));
+    }
+
+    private static VolumeUsage usage(long available, long total, long used, Unit unit) {
+        return VolumeUsage.newBuilder()
+                .setAvailable(available)
+                .setTotal(total)
+                .setUsed(used)
+                .setUnit(unit)
+                .build();
+    }
+
+    static NodeGetVolumeStatsResponse response(
+            List<VolumeUsage> usage, boolean abnormal, String message) {
+        return NodeGetVolumeStatsResponse.newBuilder()
+                .addAllUsage(usage)
+                .setVolumeCondition(Responses.condition(abnormal, message))
+                .build();
     }
 
     static boolean readOnly(Path device) {

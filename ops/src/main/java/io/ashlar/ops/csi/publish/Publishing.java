@@ -1,5 +1,9 @@
 package io.ashlar.ops.csi.publish;
 
+import csi.v1.Csi.ControllerUnpublishVolumeRequest;
+import csi.v1.Csi.ControllerPublishVolumeResponse;
+import csi.v1.Csi.ControllerPublishVolumeRequest;
+import csi.v1.Csi.VolumeCapability;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.NodeNqn;
@@ -8,11 +12,6 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.action.volume.VolumePublication;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.LostNode;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls.Done;
-import io.ashlar.ops.csi.message.ControllerCalls.Publish;
-import io.ashlar.ops.csi.message.ControllerCalls.Published;
-import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.Names;
@@ -74,15 +73,15 @@ public final class Publishing {
     }
 
     public void addTo(Methods methods) {
-        methods.add("Controller/ControllerPublishVolume", Publish.class, this::publish);
-        methods.add("Controller/ControllerUnpublishVolume", Unpublish.class, this::unpublish);
+        methods.add(ControllerPublishVolumeRequest.parser(), this::publish);
+        methods.addAction(ControllerUnpublishVolumeRequest.parser(), this::unpublish);
     }
 
-    private Published publish(Publish wanted) {
-        String volume = Names.volumeOf(Requests.required(wanted.volume(), "volume_id"));
-        String node = Requests.required(wanted.node(), "node_id");
-        Capability use = Requests.required(wanted.capability());
-        boolean readOnly = wanted.readOnly() || use.mode().readOnly();
+    private ControllerPublishVolumeResponse publish(ControllerPublishVolumeRequest wanted) {
+        String volume = Names.volumeOf(Requests.required(wanted.getVolumeId(), "volume_id"));
+        String node = Requests.required(wanted.getNodeId(), "node_id");
+        VolumeCapability use = Requests.required(wanted.getVolumeCapability());
+        boolean readOnly = wanted.getReadonly() || Requests.readOnly(use);
         String name =
                 nodeName(node)
                         .orElseThrow(() ->
@@ -93,61 +92,58 @@ public final class Publishing {
         if (Sharing.isNeeded(use)) {
             return locks.run(
                     volume + "/" + name,
-                    () ->
-                            new Published(
-                                    sharing.publish(
-                                            volume,
-                                            name,
-                                            node,
-                                            use.mount().orElseThrow(),
-                                            readOnly)));
+                    () -> response(sharing.publish(volume, name, node, use.getMount(), readOnly)));
         }
-        Supplier<Published> direct = () -> publishDirectly(volume, node, name, use, readOnly);
+        Supplier<ControllerPublishVolumeResponse> direct =
+                () -> publishDirectly(volume, node, name, use, readOnly);
         return locks.run(
                 volume,
-                Names.isOfNfsServer(wanted.volume())
+                Names.isOfNfsServer(wanted.getVolumeId())
                         ? direct
                         : () -> sharing.unlessShared(volume, direct));
     }
 
-    private Published publishDirectly(
-            String volume, String node, String name, Capability use, boolean readOnly) {
+    private ControllerPublishVolumeResponse publishDirectly(
+            String volume, String node, String name, VolumeCapability use, boolean readOnly) {
         kubernetes.ifPresent(api -> LostNode.requirePresent(api, name));
         if (NodeNqn.isNodeId(node)) {
-            return new Published(
+            return response(
                     new NvmePublications(cluster, node)
-                            .publish(volume, readOnly, use.mode().manyNodes())
+                            .publish(volume, readOnly, Requests.manyNodes(use))
                             .context());
         }
-        String export = publication(volume).publish(node, readOnly, use.mode().manyNodes());
+        String export = publication(volume).publish(node, readOnly, Requests.manyNodes(use));
         cluster.awaitServed(volume, export, name);
-        return new Published(Map.of(EXPORT, export));
+        return response(Map.of(EXPORT, export));
     }
 
-    private Done unpublish(Unpublish wanted) {
-        String volume = Names.volumeOf(Requests.required(wanted.volume(), "volume_id"));
+    private static ControllerPublishVolumeResponse response(Map<String, String> context) {
+        return ControllerPublishVolumeResponse.newBuilder().putAllPublishContext(context).build();
+    }
+
+    private void unpublish(ControllerUnpublishVolumeRequest wanted) {
+        String volume = Names.volumeOf(Requests.required(wanted.getVolumeId(), "volume_id"));
         Optional<String> node =
-                Optional.of(wanted.node())
+                Optional.of(wanted.getNodeId())
                         .filter(id -> !id.isEmpty())
                         .map(id -> nodeName(id).orElse(id));
         // The publication of a shared volume belongs to its NFS server, which may run on this node.
-        if (!Names.isOfNfsServer(wanted.volume())
+        if (!Names.isOfNfsServer(wanted.getVolumeId())
                 && locks.run(
                         volume + "/" + node.orElse(""), () -> sharing.unpublish(volume, node))) {
-            return new Done();
+            return;
         }
-        return locks.run(
+        locks.run(
                 volume,
                 () -> {
                     try {
-                        ids(wanted.node()).forEach(publication(volume)::unpublish);
+                        ids(wanted.getNodeId()).forEach(publication(volume)::unpublish);
                         cluster.awaitHeard(volume);
                     } catch (StorageException e) {
                         if (e.code() != ErrorCode.NOT_FOUND) {
                             throw e;
                         }
                     }
-                    return new Done();
                 });
     }
 

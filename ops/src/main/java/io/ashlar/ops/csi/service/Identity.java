@@ -1,18 +1,20 @@
 package io.ashlar.ops.csi.service;
 
+import com.google.protobuf.BoolValue;
+import csi.v1.Csi.ProbeResponse;
+import csi.v1.Csi.ProbeRequest;
+import csi.v1.Csi.GetPluginCapabilitiesResponse;
+import csi.v1.Csi.GetPluginCapabilitiesRequest;
+import csi.v1.Csi.GetPluginInfoResponse;
+import csi.v1.Csi.GetPluginInfoRequest;
+import csi.v1.Csi.PluginCapability.VolumeExpansion;
+import csi.v1.Csi.PluginCapability.Service;
+import identity.IdentityOuterClass.GetIdentityResponse;
+import identity.IdentityOuterClass.GetIdentityRequest;
+import identity.IdentityOuterClass;
 import io.ashlar.common.config.Version;
-import io.ashlar.ops.csi.message.IdentityCalls.Expansion;
-import io.ashlar.ops.csi.message.IdentityCalls.Flag;
-import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
-import io.ashlar.ops.csi.message.IdentityCalls.PluginCapabilities;
-import io.ashlar.ops.csi.message.IdentityCalls.PluginCapability;
-import io.ashlar.ops.csi.message.IdentityCalls.PluginInfo;
-import io.ashlar.ops.csi.message.IdentityCalls.Ready;
-import io.ashlar.ops.csi.message.IdentityCalls.Service;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /** The CSI Identity service: the driver's name, capabilities and readiness. */
 public final class Identity {
@@ -20,11 +22,11 @@ public final class Identity {
     /** The name under which Kubernetes knows the driver. */
     public static final String DRIVER = "csi.ashlar.io";
 
-    private static final int CONTROLLER = 1;
-    private static final int TOPOLOGY = 2;
-    private static final int GROUP_CONTROLLER = 3;
-    private static final int SNAPSHOT_METADATA = 4;
-    private static final int ONLINE = 1;
+    /**
+     * The driver is ready even while the metadata group is unreachable. The sidecars send no calls
+     * until then, so a claim would wait without an event that names the cause.
+     */
+    private static final BoolValue READY = BoolValue.of(true);
 
     private final boolean controller;
     private final Zones zones;
@@ -35,40 +37,42 @@ public final class Identity {
     }
 
     public void addTo(Methods methods) {
-        methods.add("Identity/GetPluginInfo", Nothing.class, _ -> info());
-        methods.add("Identity/GetPluginCapabilities", Nothing.class, _ -> capabilities());
-        methods.add("Identity/Probe", Nothing.class, _ -> ready());
-        methods.add("identity.Identity/GetIdentity", Nothing.class, _ -> info());
-        methods.add("identity.Identity/Probe", Nothing.class, _ -> ready());
+        methods.add(
+                GetPluginInfoRequest.parser(),
+                _ ->
+                        GetPluginInfoResponse.newBuilder()
+                                .setName(DRIVER)
+                                .setVendorVersion(Version.CURRENT)
+                                .build());
+        methods.add(GetPluginCapabilitiesRequest.parser(), _ -> capabilities());
+        methods.add(ProbeRequest.parser(), _ -> ProbeResponse.newBuilder().setReady(READY).build());
+        methods.add(
+                GetIdentityRequest.parser(),
+                _ ->
+                        GetIdentityResponse.newBuilder()
+                                .setName(DRIVER)
+                                .setVendorVersion(Version.CURRENT)
+                                .build());
+        methods.add(
+                IdentityOuterClass.ProbeRequest.parser(),
+                _ -> IdentityOuterClass.ProbeResponse.newBuilder().setReady(READY).build());
     }
 
-    private static PluginInfo info() {
-        return new PluginInfo(DRIVER, Version.CURRENT, Map.of());
-    }
-
-    private PluginCapabilities capabilities() {
-        List<PluginCapability> all = new ArrayList<>();
+    private GetPluginCapabilitiesResponse capabilities() {
+        List<Service.Type> services = new ArrayList<>();
         if (controller) {
-            all.add(service(CONTROLLER));
-            all.add(service(GROUP_CONTROLLER));
-            all.add(service(SNAPSHOT_METADATA));
+            services.add(Service.Type.CONTROLLER_SERVICE);
+            services.add(Service.Type.GROUP_CONTROLLER_SERVICE);
+            services.add(Service.Type.SNAPSHOT_METADATA_SERVICE);
         }
         if (zones.enabled()) {
-            all.add(service(TOPOLOGY));
+            services.add(Service.Type.VOLUME_ACCESSIBILITY_CONSTRAINTS);
         }
-        all.add(new PluginCapability(Optional.empty(), Optional.of(new Expansion(ONLINE))));
-        return new PluginCapabilities(all);
-    }
-
-    private static PluginCapability service(int type) {
-        return new PluginCapability(Optional.of(new Service(type)), Optional.empty());
-    }
-
-    /**
-     * Reports "ready" even while the metadata group is unreachable. The sidecars send no calls
-     * until then, so a claim would wait without an event that names the cause.
-     */
-    private static Ready ready() {
-        return new Ready(Optional.of(new Flag(true)));
+        var all = GetPluginCapabilitiesResponse.newBuilder();
+        services.forEach(type -> all.addCapabilitiesBuilder().getServiceBuilder().setType(type));
+        all.addCapabilitiesBuilder()
+                .getVolumeExpansionBuilder()
+                .setType(VolumeExpansion.Type.ONLINE);
+        return all.build();
     }
 }

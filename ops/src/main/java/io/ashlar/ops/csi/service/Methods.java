@@ -1,11 +1,16 @@
 package io.ashlar.ops.csi.service;
 
+import com.google.protobuf.Parser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import io.ashlar.grpc.UnixServer;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Rpc;
+
 import io.ashlar.common.rpc.Status;
-import io.ashlar.ops.csi.message.Messages;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,29 +25,57 @@ import org.slf4j.LoggerFactory;
  * Dispatches gRPC calls by method name, and maps error codes to gRPC status codes. One thread adds
  * all methods; after that any thread may call them.
  */
-public final class Methods implements Rpc.Service {
+public final class Methods implements UnixServer.Service {
 
     private static final Logger LOG = LoggerFactory.getLogger(Methods.class);
 
     private final Map<String, BiConsumer<byte[], Consumer<byte[]>>> methods = new HashMap<>();
 
-    /** Adds a method. Its package is {@code csi.v1}, unless the name has one. */
-    public <Q extends Record> void add(String name, Class<Q> request, Function<Q, Record> answer) {
-        addStream(name, request, (decoded, responses) -> responses.accept(answer.apply(decoded)));
+    /** Adds the method of the specification that takes this parser's type of request. */
+    public <Q extends Message> void add(Parser<Q> type, Function<Q, Message> answer) {
+        addStream(type, (request, responses) -> responses.accept(answer.apply(request)));
     }
 
-    /** Adds a method of {@code csi.v1} that answers with a stream. */
-    public <Q extends Record> void addStream(
-            String name, Class<Q> request, BiConsumer<Q, Consumer<Record>> answer) {
+    /** Adds a method whose response has no fields. */
+    public <Q extends Message> void addAction(Parser<Q> type, Consumer<Q> action) {
+        add(
+                type,
+                request -> {
+                    action.accept(request);
+                    return Empty.getDefaultInstance();
+                });
+    }
+
+    /** Adds a method that answers with a stream. */
+    public <Q extends Message> void addStream(
+            Parser<Q> type, BiConsumer<Q, Consumer<Message>> answer) {
         methods.put(
-                name.contains(".") ? name : "csi.v1." + name,
+                name(parse(type, new byte[0]).getDescriptorForType()),
                 (bytes, responses) ->
                         answer.accept(
-                                Messages.decode(request, bytes),
-                                response -> responses.accept(Messages.encode(response))));
+                                parse(type, bytes),
+                                response -> responses.accept(response.toByteArray())));
     }
 
-    @Override
+    /** Each method has its own type of request. */
+    private static String name(Descriptor request) {
+        return request.getFile().getServices().stream()
+                .flatMap(service -> service.getMethods().stream())
+                .filter(method -> method.getInputType().equals(request))
+                .map(method -> method.getService().getFullName() + "/" + method.getName())
+                .findAny()
+                .orElseThrow();
+    }
+
+    private static <Q> Q parse(Parser<Q> type, byte[] bytes) {
+        try {
+            return type.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw Requests.invalid("the request is malformed: " + e.getMessage());
+        }
+    }
+
+    /** Makes a call that has one response. */
     public byte[] call(String method, byte[] request) {
         List<byte[]> responses = new ArrayList<>();
         stream(method, request, responses::add);

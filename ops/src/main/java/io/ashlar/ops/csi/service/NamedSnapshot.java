@@ -1,13 +1,12 @@
 package io.ashlar.ops.csi.service;
 
+import csi.v1.Csi.Snapshot;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.ops.csi.message.Snapshot;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,13 +79,14 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
     }
 
     public Snapshot message() {
-        Instant created = Instant.ofEpochMilli(row.atMillis());
-        return new Snapshot(
-                row.sizeBytes(),
-                id(),
-                volume,
-                Optional.of(new Snapshot.Time(created.getEpochSecond(), created.getNano())),
-                row.taken(),
-                inGroup() ? row.name() : "");
+
+        return Snapshot.newBuilder()
+                .setSizeBytes(row.sizeBytes())
+                .setSnapshotId(id())
+                .setSourceVolumeId(volume)
+                .setCreationTime(Responses.timestamp(row.atMillis()))
+                .setReadyToUse(row.taken())
+                .setGroupSnapshotId(inGroup() ? row.name() : "")
+                .build();
     }
 }

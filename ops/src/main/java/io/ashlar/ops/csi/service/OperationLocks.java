@@ -14,6 +14,15 @@ public final class OperationLocks {
 
     private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
+    public void run(String name, Runnable work) {
+        run(
+                name,
+                () -> {
+                    work.run();
+                    return true;
+                });
+    }
+
     public <T> T run(String name, Supplier<T> work) {
         if (!busy.add(name)) {
             throw new CallFailure(

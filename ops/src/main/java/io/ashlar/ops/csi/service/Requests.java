@@ -1,9 +1,9 @@
 package io.ashlar.ops.csi.service;
 
+import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
+import csi.v1.Csi.VolumeCapability;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -31,19 +31,22 @@ public final class Requests {
     }
 
     /** Returns a required capability, after checking that it is supported. */
-    public static Capability required(Optional<Capability> capability) {
-        return checked(capability.orElseThrow(() -> invalid("'volume_capability' is missing")));
+    public static VolumeCapability required(VolumeCapability capability) {
+        if (capability.equals(VolumeCapability.getDefaultInstance())) {
+            throw invalid("'volume_capability' is missing");
+        }
+        return checked(capability);
     }
 
     /** Checks that there is at least one capability and that all are supported. */
-    public static List<Capability> required(List<Capability> capabilities) {
+    public static List<VolumeCapability> required(List<VolumeCapability> capabilities) {
         if (capabilities.isEmpty()) {
             throw invalid("'volume_capabilities' is missing");
         }
         return capabilities.stream().map(Requests::checked).toList();
     }
 
-    private static Capability checked(Capability wanted) {
+    private static VolumeCapability checked(VolumeCapability wanted) {
         problem(wanted)
                 .ifPresent(message -> {
                     throw invalid(message);
@@ -52,22 +55,40 @@ public final class Requests {
     }
 
     /** Why a capability is unsupported; empty if it is supported. */
-    public static Optional<String> problem(Capability wanted) {
-        if (wanted.mode() == AccessMode.UNKNOWN) {
+    public static Optional<String> problem(VolumeCapability wanted) {
+        if (mode(wanted) == Mode.UNKNOWN || mode(wanted) == Mode.UNRECOGNIZED) {
             return Optional.of("'access_mode' is missing or unknown");
         }
-        if (wanted.block().isPresent() == wanted.mount().isPresent()) {
+        if (!wanted.hasBlock() && !wanted.hasMount()) {
             return Optional.of("'access_type' must be either 'block' or 'mount'");
         }
-        String fs = wanted.mount().map(Capability.Mount::fsType).orElse("");
+        String fs = wanted.getMount().getFsType();
         if (!fs.isEmpty() && !FILE_SYSTEMS.contains(fs)) {
             return Optional.of("file system '" + fs + "' is not supported; use ext4 or xfs");
         }
-        if (wanted.mount().isPresent() && wanted.mode() == AccessMode.MULTI_NODE_SINGLE_WRITER) {
+        if (wanted.hasMount() && mode(wanted) == Mode.MULTI_NODE_SINGLE_WRITER) {
             return Optional.of(
                     "a file system cannot have one writer and readers on other nodes; use ReadWriteMany");
         }
         return Optional.empty();
+    }
+
+    public static Mode mode(VolumeCapability use) {
+        return use.getAccessMode().getMode();
+    }
+
+    /** Whether several nodes may use the volume at the same time. */
+    public static boolean manyNodes(VolumeCapability use) {
+        return switch (mode(use)) {
+            case MULTI_NODE_READER_ONLY, MULTI_NODE_SINGLE_WRITER, MULTI_NODE_MULTI_WRITER -> true;
+            default -> false;
+        };
+    }
+
+    /** Whether the access mode allows no writer. */
+    public static boolean readOnly(VolumeCapability use) {
+        return mode(use) == Mode.SINGLE_NODE_READER_ONLY
+                || mode(use) == Mode.MULTI_NODE_READER_ONLY;
     }
 
     /** Rejects unknown parameters, so that a typing mistake is not silently ignored. */

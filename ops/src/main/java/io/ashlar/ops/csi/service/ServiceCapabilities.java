@@ -1,37 +1,15 @@
 package io.ashlar.ops.csi.service;
 
-import io.ashlar.ops.csi.message.ControllerCalls;
-import io.ashlar.ops.csi.message.ControllerCalls.Ability;
-import java.util.stream.IntStream;
+import csi.v1.Csi.GroupControllerServiceCapability;
+import csi.v1.Csi.GroupControllerGetCapabilitiesResponse;
+import csi.v1.Csi.NodeServiceCapability;
+import csi.v1.Csi.NodeGetCapabilitiesResponse;
+import csi.v1.Csi.ControllerGetCapabilitiesResponse;
+import csi.v1.Csi.ControllerServiceCapability.RPC;
+import java.util.stream.Stream;
 
-/**
- * The capabilities that the Controller, GroupController and Node services advertise, numbered as in
- * the CSI specification.
- */
+/** The capabilities that the Controller, GroupController and Node services advertise. */
 public final class ServiceCapabilities {
-
-    private static final int CREATE_DELETE_VOLUME = 1;
-    private static final int PUBLISH_UNPUBLISH_VOLUME = 2;
-    private static final int LIST_VOLUMES = 3;
-    private static final int GET_CAPACITY = 4;
-    private static final int CREATE_DELETE_SNAPSHOT = 5;
-    private static final int LIST_SNAPSHOTS = 6;
-    private static final int CLONE_VOLUME = 7;
-    private static final int PUBLISH_READONLY = 8;
-    private static final int EXPAND_VOLUME = 9;
-    private static final int VOLUME_CONDITION = 11;
-    private static final int GET_VOLUME = 12;
-    private static final int SINGLE_NODE_MULTI_WRITER = 13;
-    private static final int MODIFY_VOLUME = 14;
-    private static final int GET_SNAPSHOT = 15;
-
-    private static final int CREATE_DELETE_GET_GROUP_SNAPSHOT = 1;
-
-    private static final int NODE_STAGE = 1;
-    private static final int NODE_STATS = 2;
-    private static final int NODE_EXPAND = 3;
-    private static final int NODE_CONDITION = 4;
-    private static final int NODE_SINGLE_NODE_MULTI_WRITER = 5;
 
     private ServiceCapabilities() {}
 
@@ -39,34 +17,47 @@ public final class ServiceCapabilities {
      * Leaves out {@code LIST_VOLUMES_PUBLISHED_NODES}. With it, csi-attacher publishes a volume
      * again to each node that the list omits, and so undoes a fence within a minute.
      */
-    public static ControllerCalls.Abilities ofController() {
-        return of(
-                CREATE_DELETE_VOLUME,
-                PUBLISH_UNPUBLISH_VOLUME,
-                LIST_VOLUMES,
-                GET_CAPACITY,
-                CREATE_DELETE_SNAPSHOT,
-                LIST_SNAPSHOTS,
-                CLONE_VOLUME,
-                PUBLISH_READONLY,
-                EXPAND_VOLUME,
-                VOLUME_CONDITION,
-                GET_VOLUME,
-                SINGLE_NODE_MULTI_WRITER,
-                MODIFY_VOLUME,
-                GET_SNAPSHOT);
+    public static ControllerGetCapabilitiesResponse ofController() {
+        var all = ControllerGetCapabilitiesResponse.newBuilder();
+        Stream.of(
+                        RPC.Type.CREATE_DELETE_VOLUME,
+                        RPC.Type.PUBLISH_UNPUBLISH_VOLUME,
+                        RPC.Type.LIST_VOLUMES,
+                        RPC.Type.GET_CAPACITY,
+                        RPC.Type.CREATE_DELETE_SNAPSHOT,
+                        RPC.Type.LIST_SNAPSHOTS,
+                        RPC.Type.CLONE_VOLUME,
+                        RPC.Type.PUBLISH_READONLY,
+                        RPC.Type.EXPAND_VOLUME,
+                        RPC.Type.VOLUME_CONDITION,
+                        RPC.Type.GET_VOLUME,
+                        RPC.Type.SINGLE_NODE_MULTI_WRITER,
+                        RPC.Type.MODIFY_VOLUME,
+                        RPC.Type.GET_SNAPSHOT)
+                .forEach(type -> all.addCapabilitiesBuilder().getRpcBuilder().setType(type));
+        return all.build();
     }
 
-    public static ControllerCalls.Abilities ofGroupController() {
-        return of(CREATE_DELETE_GET_GROUP_SNAPSHOT);
+    public static GroupControllerGetCapabilitiesResponse ofGroupController() {
+        var all = GroupControllerGetCapabilitiesResponse.newBuilder();
+        all.addCapabilitiesBuilder()
+                .getRpcBuilder()
+                .setType(
+                        GroupControllerServiceCapability.RPC
+                                .Type
+                                .CREATE_DELETE_GET_VOLUME_GROUP_SNAPSHOT);
+        return all.build();
     }
 
-    public static ControllerCalls.Abilities ofNode() {
-        return of(
-                NODE_STAGE, NODE_STATS, NODE_EXPAND, NODE_CONDITION, NODE_SINGLE_NODE_MULTI_WRITER);
-    }
-
-    private static ControllerCalls.Abilities of(int... numbers) {
-        return new ControllerCalls.Abilities(IntStream.of(numbers).mapToObj(Ability::of).toList());
+    public static NodeGetCapabilitiesResponse ofNode() {
+        var all = NodeGetCapabilitiesResponse.newBuilder();
+        Stream.of(
+                        NodeServiceCapability.RPC.Type.STAGE_UNSTAGE_VOLUME,
+                        NodeServiceCapability.RPC.Type.GET_VOLUME_STATS,
+                        NodeServiceCapability.RPC.Type.EXPAND_VOLUME,
+                        NodeServiceCapability.RPC.Type.VOLUME_CONDITION,
+                        NodeServiceCapability.RPC.Type.SINGLE_NODE_MULTI_WRITER)
+                .forEach(type -> all.addCapabilitiesBuilder().getRpcBuilder().setType(type));
+        return all.build();
     }
 }

@@ -1,7 +1,8 @@
 package io.ashlar.ops.csi.service;
 
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
+import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
+import csi.v1.Csi.VolumeCapability.MountVolume;
+import csi.v1.Csi.VolumeCapability;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -16,23 +17,23 @@ public interface Sharing {
     Sharing NONE = new Sharing() {};
 
     /** Whether a capability asks for a shared file system. */
-    static boolean isNeeded(Capability use) {
-        return use.mount().isPresent() && use.mode() == AccessMode.MULTI_NODE_MULTI_WRITER;
+    static boolean isNeeded(VolumeCapability use) {
+        return use.hasMount() && Requests.mode(use) == Mode.MULTI_NODE_MULTI_WRITER;
     }
 
     /** Why a volume cannot be shared with this file system and its options; empty if it can. */
-    default Optional<String> mountProblem(Capability.Mount mount) {
+    default Optional<String> mountProblem(MountVolume mount) {
         return Optional.of(
                 "ReadWriteMany file systems are turned off: set the chart's value share.enabled, or use volumeMode Block");
     }
 
     /** Why the controller cannot serve a capability that is otherwise valid; empty if it can. */
-    default Optional<String> problem(Capability use) {
-        return use.mount().filter(_ -> isNeeded(use)).flatMap(this::mountProblem);
+    default Optional<String> problem(VolumeCapability use) {
+        return isNeeded(use) ? mountProblem(use.getMount()) : Optional.empty();
     }
 
     /** Refuses a capability that has a {@link #problem}. */
-    default void check(Capability use) {
+    default void check(VolumeCapability use) {
         Optional<String> problem = problem(use);
         if (problem.isPresent()) {
             throw Requests.invalid(problem.get());
@@ -43,7 +44,7 @@ public interface Sharing {
      * Lets a node mount the volume, and returns the publish context. The server may start later.
      */
     default Map<String, String> publish(
-            String volume, String node, String nodeId, Capability.Mount mount, boolean readOnly) {
+            String volume, String node, String nodeId, MountVolume mount, boolean readOnly) {
         throw Requests.invalid(mountProblem(mount).orElseThrow());
     }
 

@@ -1,15 +1,13 @@
 package io.ashlar.ops.csi.service;
 
+import csi.v1.Csi.Topology;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.ops.csi.message.Volume.Topology;
-import io.ashlar.ops.csi.message.Volume.Wanted;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,24 +48,24 @@ public record Zones(ClusterCalls cluster, boolean enabled) {
     }
 
     /** The zones from which a new volume is accessible; empty for no restriction. */
-    public List<Topology> ofVolume(Optional<Wanted> wanted) {
+    public List<Topology> ofVolume(List<Topology> requisite) {
         if (!enabled) {
             return List.of();
         }
         List<Topology> served = served();
-        List<Topology> requisite = wanted.map(Wanted::requisite).orElse(List.of());
+
         if (!requisite.isEmpty() && Collections.disjoint(served, requisite)) {
             throw new CallFailure(
                     Status.RESOURCE_EXHAUSTED,
                     "no server is in the required topology "
-                            + requisite.stream().map(Topology::segments).toList());
+                            + requisite.stream().map(Topology::getSegmentsMap).toList());
         }
         return served;
     }
 
     /** Whether volumes can be provisioned for this topology. */
-    public boolean serves(Optional<Topology> place) {
-        return !enabled || place.isEmpty() || served().contains(place.get());
+    public boolean serves(Topology place) {
+        return !enabled || served().contains(place);
     }
 
     private List<Topology> served() {
@@ -85,6 +83,6 @@ public record Zones(ClusterCalls cluster, boolean enabled) {
                     "zone '%s' is not a valid Kubernetes label: use up to 63 letters, digits, '-', '_' and '.', with a letter or digit at each end"
                             .formatted(zone));
         }
-        return new Topology(Map.of(KEY, zone));
+        return Topology.newBuilder().putSegments(KEY, zone).build();
     }
 }

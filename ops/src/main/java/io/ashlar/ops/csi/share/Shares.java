@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.share;
 
+import csi.v1.Csi.VolumeCapability.MountVolume;
 import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -11,7 +12,6 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.LostNode;
-import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.nfs.MountOptions;
 import io.ashlar.ops.csi.nfs.NfsServer;
 import io.ashlar.ops.csi.nfs.Share;
@@ -76,20 +76,20 @@ public final class Shares implements Sharing {
     }
 
     @Override
-    public Optional<String> mountProblem(Capability.Mount mount) {
+    public Optional<String> mountProblem(MountVolume mount) {
         if (!trustedNetwork) {
             return Optional.of(
                     "a ReadWriteMany file system uses NFS without authentication, so a pod that can pose as a node could read it: if you accept that, set the chart's value share.trustedNetwork=true, or --trusted-network. Otherwise use volumeMode Block");
         }
-        return mount.fsType().equals("xfs")
+        return mount.getFsType().equals("xfs")
                 ? Optional.of(
                         "a ReadWriteMany file system must be ext4, because the NFS file handles of xfs would not survive a failover")
-                : MountOptions.problem(mount.flags());
+                : MountOptions.problem(mount.getMountFlagsList());
     }
 
     @Override
     public Map<String, String> publish(
-            String volume, String node, String nodeId, Capability.Mount mount, boolean readOnly) {
+            String volume, String node, String nodeId, MountVolume mount, boolean readOnly) {
         long bytes = metadata.volume(volume).volume().sizeBytes();
         return locks.locked(
                 volume,
@@ -119,7 +119,7 @@ public final class Shares implements Sharing {
     }
 
     /** The server would move the files away under a pod that has mounted the volume directly. */
-    private Share newShare(String volume, Capability.Mount mount) {
+    private Share newShare(String volume, MountVolume mount) {
         if (beingPublished.contains(volume)) {
             throw new StorageException(
                     ErrorCode.IN_USE,
@@ -136,7 +136,7 @@ public final class Shares implements Sharing {
                     "volume '%s' cannot be shared while it is published to %s"
                             .formatted(volume, users));
         }
-        return Share.of(volume, clock.millis(), MountOptions.ofServer(mount.flags()));
+        return Share.of(volume, clock.millis(), MountOptions.ofServer(mount.getMountFlagsList()));
     }
 
     @Override

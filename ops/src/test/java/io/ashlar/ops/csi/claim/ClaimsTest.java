@@ -1,5 +1,8 @@
 package io.ashlar.ops.csi.claim;
 
+import com.google.protobuf.Message;
+import csi.v1.Csi.DeleteVolumeRequest;
+import csi.v1.Csi.VolumeContentSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -33,9 +36,6 @@ import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.CsiRequests;
 import io.ashlar.ops.csi.FakeApiServer;
 import io.ashlar.ops.csi.controller.Volumes;
-import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
-import io.ashlar.ops.csi.message.Messages;
-import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.Identity;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.NamedSnapshot;
@@ -139,7 +139,7 @@ class ClaimsTest {
         return pairs;
     }
 
-    private void call(String method, Record request) {
+    private void call(String method, Message request) {
         Methods methods = new Methods();
         Claims claims =
                 new Claims(
@@ -157,7 +157,7 @@ class ClaimsTest {
                         claims,
                         Sharing.NONE)
                 .addTo(methods);
-        methods.call("csi.v1.Controller/" + method, Messages.encode(request));
+        methods.call("csi.v1.Controller/" + method, request.toByteArray());
     }
 
     private Map<String, String> claim(String uid, String annotations, String parameters) {
@@ -169,7 +169,7 @@ class ClaimsTest {
     }
 
     private void create(
-            String uid, Map<String, String> parameters, Optional<Volume.Source> source) {
+            String uid, Map<String, String> parameters, Optional<VolumeContentSource> source) {
         call("CreateVolume", CsiRequests.create("pvc-" + uid, sizeBytes, parameters, source));
     }
 
@@ -366,7 +366,7 @@ class ClaimsTest {
         long schedule = snapshotSchedules(volume("pvc-1")).getFirst().id();
         catalog.submit(new Command.SetSchedule(List.of("pvc-1"), Period.parse("1w"), 0, 4));
         commands.clear();
-        call("DeleteVolume", new OneVolume("pvc-1"));
+        call("DeleteVolume", DeleteVolumeRequest.newBuilder().setVolumeId("pvc-1").build());
         assertEquals(
                 List.of(new Command.RemoveSchedule(schedule, true)),
                 commands.stream().filter(Command.RemoveSchedule.class::isInstance).toList());
@@ -379,7 +379,14 @@ class ClaimsTest {
         commands.clear();
         assertEquals(
                 Status.FAILED_PRECONDITION,
-                assertThrows(CallFailure.class, () -> call("DeleteVolume", new OneVolume("pvc-1")))
+                assertThrows(
+                                CallFailure.class,
+                                () ->
+                                        call(
+                                                "DeleteVolume",
+                                                DeleteVolumeRequest.newBuilder()
+                                                        .setVolumeId("pvc-1")
+                                                        .build()))
                         .status());
         assertEquals(List.of(), commands);
     }
@@ -391,7 +398,7 @@ class ClaimsTest {
             take("pvc-1", name);
         }
 
-        call("DeleteVolume", new OneVolume("pvc-1"));
+        call("DeleteVolume", DeleteVolumeRequest.newBuilder().setVolumeId("pvc-1").build());
 
         assertEquals(
                 List.of("point-9999"),
@@ -414,8 +421,8 @@ class ClaimsTest {
 
         create("1", claim("1", "", SCHEDULES));
         VolumeId id = volume("pvc-1").id();
-        call("DeleteVolume", new OneVolume("pvc-1"));
-        call("DeleteVolume", new OneVolume("pvc-1"));
+        call("DeleteVolume", DeleteVolumeRequest.newBuilder().setVolumeId("pvc-1").build());
+        call("DeleteVolume", DeleteVolumeRequest.newBuilder().setVolumeId("pvc-1").build());
         assertFalse(exists("pvc-1"));
         catalog.submit(new Command.UndeleteVolume(id, ""));
         assertScheduled("pvc-1");
@@ -427,7 +434,7 @@ class ClaimsTest {
         create("1", claim("1", "", SCHEDULES));
         failing = commands.size();
         refusal = ErrorCode.CONFLICT;
-        call("DeleteVolume", new OneVolume("pvc-1"));
+        call("DeleteVolume", DeleteVolumeRequest.newBuilder().setVolumeId("pvc-1").build());
         assertInstanceOf(Command.RemoveSchedule.class, commands.get(failing));
         assertEquals(Optional.empty(), cluster.findVolume("pvc-1"));
     }
@@ -662,9 +669,7 @@ class ClaimsTest {
     void aDataSourceTakesPrecedenceOverACopiedAnnotation() {
         create("0", claim("0", "", ""));
         catalog.takeSnapshot("pvc-0", "velero");
-        Volume.Source snapshot =
-                new Volume.Source(
-                        Optional.of(new Volume.OfSnapshot("pvc-0@velero")), Optional.empty());
+        VolumeContentSource snapshot = CsiRequests.ofSnapshot("pvc-0@velero");
 
         create(
                 "1",

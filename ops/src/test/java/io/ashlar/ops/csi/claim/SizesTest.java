@@ -1,11 +1,11 @@
 package io.ashlar.ops.csi.claim;
 
+import csi.v1.Csi.CapacityRange;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.ops.csi.message.Volume.Range;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +25,14 @@ class SizesTest {
         "0, 9223372036854775807, 1073741824"
     })
     void aSizeIsWhatIsRequiredRoundedUp(long required, long limit, long size) {
-        assertEquals(size, Sizes.of(new Range(required, limit), 16 * MIB));
+        assertEquals(
+                size,
+                Sizes.of(
+                        CapacityRange.newBuilder()
+                                .setRequiredBytes(required)
+                                .setLimitBytes(limit)
+                                .build(),
+                        16 * MIB));
     }
 
     @ParameterizedTest
@@ -41,14 +48,25 @@ class SizesTest {
     void whatNoVolumeCanHaveIsOutOfRange(long required, long limit) {
         CallFailure failure =
                 assertThrows(
-                        CallFailure.class, () -> Sizes.of(new Range(required, limit), 16 * MIB));
+                        CallFailure.class,
+                        () ->
+                                Sizes.of(
+                                        CapacityRange.newBuilder()
+                                                .setRequiredBytes(required)
+                                                .setLimitBytes(limit)
+                                                .build(),
+                                        16 * MIB));
         assertEquals(Status.OUT_OF_RANGE, failure.status());
     }
 
     @Test
     void aSizeFitsBetweenTheBounds() {
-        assertEquals(true, Sizes.fit(new Range(5, 0), 9));
-        assertEquals(false, Sizes.fit(new Range(10, 0), 9));
-        assertEquals(false, Sizes.fit(new Range(5, 8), 9));
+        assertEquals(true, Sizes.fit(CapacityRange.newBuilder().setRequiredBytes(5).build(), 9));
+        assertEquals(false, Sizes.fit(CapacityRange.newBuilder().setRequiredBytes(10).build(), 9));
+        assertEquals(
+                false,
+                Sizes.fit(
+                        CapacityRange.newBuilder().setRequiredBytes(5).setLimitBytes(8).build(),
+                        9));
     }
 }

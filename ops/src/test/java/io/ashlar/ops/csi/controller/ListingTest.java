@@ -1,5 +1,7 @@
 package io.ashlar.ops.csi.controller;
 
+import io.ashlar.ops.csi.service.Responses;
+import csi.v1.Csi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -9,14 +11,13 @@ import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.ops.csi.message.Volume.Condition;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ListingTest {
 
-    private static Condition with(int reachable) {
+    private static Csi.VolumeCondition with(int reachable) {
         return Listing.condition(
                 new VolumePolicy(3, 1).withMinCopies(2),
                 Optional.of(new VolumeHealth(3, reachable)));
@@ -24,18 +25,20 @@ class ListingTest {
 
     @Test
     void theConditionSaysWhatIsBlocked() {
-        assertFalse(with(3).abnormal());
-        assertEquals(new Condition(true, "2 of 3 mirrors are in sync and reachable"), with(2));
+        assertFalse(with(3).getAbnormal());
         assertEquals(
-                new Condition(
+                Responses.condition(true, "2 of 3 mirrors are in sync and reachable"), with(2));
+        assertEquals(
+                Responses.condition(
                         true,
                         "1 of 3 mirrors are in sync and reachable; writes are blocked until there are 2"),
                 with(1));
         assertEquals(
-                new Condition(true, "no in-sync mirror is reachable; I/O is blocked"), with(0));
+                Responses.condition(true, "no in-sync mirror is reachable; I/O is blocked"),
+                with(0));
     }
 
-    private static Condition with(VolumeFault.Kind kind, String subject) {
+    private static Csi.VolumeCondition with(VolumeFault.Kind kind, String subject) {
         VolumeFault fault = VolumeFault.of(kind, List.of(new ServerId("s1")), subject);
         return Listing.condition(
                 new VolumePolicy(3, 1),
@@ -45,17 +48,17 @@ class ListingTest {
     @Test
     void theConditionNamesACauseThatTheMirrorsDoNotShow() {
         assertEquals(
-                new Condition(
+                Responses.condition(
                         true,
                         "a device with one of its mirrors is full on s1; I/O fails or is blocked"),
                 with(VolumeFault.Kind.DEVICE_FULL, ""));
         assertEquals(
-                new Condition(
+                Responses.condition(
                         true,
                         "no reachable server has its master key 'k'; I/O fails or is blocked"),
                 with(VolumeFault.Kind.NO_KEY, "k"));
         assertEquals(
-                new Condition(
+                Responses.condition(
                         false,
                         "the state is unknown: the metadata leader has no complete report from s1"),
                 with(VolumeFault.Kind.UNREPORTED, ""));

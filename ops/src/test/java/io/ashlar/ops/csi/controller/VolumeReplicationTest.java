@@ -1,5 +1,14 @@
 package io.ashlar.ops.csi.controller;
 
+import io.ashlar.ops.csi.CsiRequests;
+import com.google.protobuf.Message;
+import replication.Replication.ReplicationSource;
+import replication.Replication.GetVolumeReplicationInfoResponse;
+import replication.Replication.GetVolumeReplicationInfoRequest;
+import replication.Replication.ResyncVolumeResponse;
+import replication.Replication.PromoteVolumeRequest;
+import replication.Replication.DisableVolumeReplicationRequest;
+import replication.Replication.EnableVolumeReplicationRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,14 +20,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.ops.csi.CsiCluster;
-import io.ashlar.ops.csi.message.Messages;
-import io.ashlar.ops.csi.message.ReplicationCalls.Change;
-import io.ashlar.ops.csi.message.ReplicationCalls.Info;
-import io.ashlar.ops.csi.message.ReplicationCalls.InfoRequest;
-import io.ashlar.ops.csi.message.ReplicationCalls.Resynced;
-import io.ashlar.ops.csi.message.ReplicationCalls.Source;
-import io.ashlar.ops.csi.message.ReplicationCalls.Switch;
-import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.replication.ModelPair;
@@ -33,21 +34,28 @@ import org.junit.jupiter.api.Test;
 /** Makes the calls of csi-addons' controller on two simulated clusters. */
 class VolumeReplicationTest {
     private static final Map<String, String> MAY_FORCE = Map.of("allowForcedPromotion", "true");
-    private static final Optional<Source> DATA =
-            Optional.of(new Source(Optional.of(new Volume.OfVolume("data"))));
+    private static final ReplicationSource DATA =
+            ReplicationSource.newBuilder()
+                    .setVolume(ReplicationSource.VolumeSource.newBuilder().setVolumeId("data"))
+                    .build();
 
     private final ModelPair pair = new ModelPair();
 
-    private byte[] call(int site, String method, Record request) {
+    private byte[] call(int site, String method, Message request) {
         Methods methods = new Methods();
         new VolumeReplication(
                         new CsiCluster(pair.client(site), Optional::empty), new OperationLocks())
                 .addTo(methods);
-        return methods.call("replication.Controller/" + method, Messages.encode(request));
+        return methods.call("replication.Controller/" + method, request.toByteArray());
     }
 
-    private static Change change(boolean force, Map<String, String> parameters) {
-        return new Change("", force, parameters, DATA);
+    /** The requests to demote and to resync have the same fields. */
+    private static PromoteVolumeRequest change(boolean force, Map<String, String> parameters) {
+        return PromoteVolumeRequest.newBuilder()
+                .setForce(force)
+                .putAllParameters(parameters)
+                .setReplicationSource(DATA)
+                .build();
     }
 
     private Status refusal(boolean force, Map<String, String> parameters) {
@@ -58,14 +66,22 @@ class VolumeReplicationTest {
     }
 
     private boolean isReady(boolean force) {
-        return Messages.decode(Resynced.class, call(0, "ResyncVolume", change(force, Map.of())))
-                .ready();
+        return CsiRequests.parse(
+                        ResyncVolumeResponse.parser(),
+                        call(0, "ResyncVolume", change(force, Map.of())))
+                .getReady();
     }
 
     private int health() {
-        return Messages.decode(
-                        Info.class, call(0, "GetVolumeReplicationInfo", new InfoRequest("", DATA)))
-                .status();
+        return CsiRequests.parse(
+                        GetVolumeReplicationInfoResponse.parser(),
+                        call(
+                                0,
+                                "GetVolumeReplicationInfo",
+                                GetVolumeReplicationInfoRequest.newBuilder()
+                                        .setReplicationSource(DATA)
+                                        .build()))
+                .getStatusValue();
     }
 
     @Test
@@ -82,10 +98,18 @@ class VolumeReplicationTest {
         assertEquals(Status.UNAVAILABLE, refusal(true, MAY_FORCE));
         pair.setLinked(true);
         for (int i = 0; i < 2; i++) {
-            call(1, "EnableVolumeReplication", new Switch("", Map.of(), DATA));
+            call(
+                    1,
+                    "EnableVolumeReplication",
+                    EnableVolumeReplicationRequest.newBuilder().setReplicationSource(DATA).build());
             call(1, "PromoteVolume", change(false, Map.of()));
             call(0, "DemoteVolume", change(false, Map.of()));
-            call(0, "DisableVolumeReplication", new Switch("", Map.of(), DATA));
+            call(
+                    0,
+                    "DisableVolumeReplication",
+                    DisableVolumeReplicationRequest.newBuilder()
+                            .setReplicationSource(DATA)
+                            .build());
         }
         assertEquals(
                 List.of(GroupRole.REPLICA, GroupRole.PRIMARY), List.of(pair.role(0), pair.role(1)));
@@ -125,11 +149,11 @@ class VolumeReplicationTest {
                         new Command.CreateVolume(
                                 new UUID(7, 1), "pvc", 4096, 0, new VolumePolicy(1, 1)));
         ReplicationGroups groups = new ReplicationGroups(pair.client(0));
-        Switch request =
-                new Switch(
-                        "pvc",
-                        Map.of("remote", "other", "schedulingInterval", "1m"),
-                        Optional.empty());
+        EnableVolumeReplicationRequest request =
+                EnableVolumeReplicationRequest.newBuilder()
+                        .setVolumeId("pvc")
+                        .putAllParameters(Map.of("remote", "other", "schedulingInterval", "1m"))
+                        .build();
         call(0, "EnableVolumeReplication", request);
         call(0, "EnableVolumeReplication", request);
         assertEquals(60, groups.get("pvc").row().settings().every().seconds());

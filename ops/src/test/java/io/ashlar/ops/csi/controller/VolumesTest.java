@@ -1,5 +1,10 @@
 package io.ashlar.ops.csi.controller;
 
+import csi.v1.Csi.ControllerExpandVolumeResponse;
+import csi.v1.Csi.ControllerExpandVolumeRequest;
+import csi.v1.Csi.CapacityRange;
+import csi.v1.Csi.VolumeContentSource;
+import csi.v1.Csi.CreateVolumeRequest;
 import static io.ashlar.ops.csi.CsiRequests.BLOCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,11 +27,6 @@ import io.ashlar.ops.csi.CsiRequests;
 import io.ashlar.ops.csi.claim.Claims;
 import io.ashlar.ops.csi.claim.EarlierBackups;
 import io.ashlar.ops.csi.claim.Restores;
-import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
-import io.ashlar.ops.csi.message.ControllerCalls.Expand;
-import io.ashlar.ops.csi.message.ControllerCalls.Expanded;
-import io.ashlar.ops.csi.message.Messages;
-import io.ashlar.ops.csi.message.Volume;
 import io.ashlar.ops.csi.service.Methods;
 import io.ashlar.ops.csi.service.OperationLocks;
 import io.ashlar.ops.csi.service.Sharing;
@@ -98,11 +98,21 @@ class VolumesTest {
 
     @Test
     void aRawBlockVolumeIsAlsoExpandedOnItsNode() {
-        Expand request =
-                new Expand("data", Optional.of(new Volume.Range(2L << 30, 0)), Optional.of(BLOCK));
+        ControllerExpandVolumeRequest request =
+                ControllerExpandVolumeRequest.newBuilder()
+                        .setVolumeId("data")
+                        .setCapacityRange(
+                                CapacityRange.newBuilder().setRequiredBytes(2L << 30).build())
+                        .setVolumeCapability(BLOCK)
+                        .build();
         byte[] response =
-                methods.call("csi.v1.Controller/ControllerExpandVolume", Messages.encode(request));
-        assertEquals(new Expanded(2L << 30, true), Messages.decode(Expanded.class, response));
+                methods.call("csi.v1.Controller/ControllerExpandVolume", request.toByteArray());
+        assertEquals(
+                ControllerExpandVolumeResponse.newBuilder()
+                        .setCapacityBytes(2L << 30)
+                        .setNodeExpansionRequired(true)
+                        .build(),
+                CsiRequests.parse(ControllerExpandVolumeResponse.parser(), response));
     }
 
     @Test
@@ -112,7 +122,9 @@ class VolumesTest {
                 .forEach((node, zone) ->
                         assertEquals(
                                 Map.of("topology.csi.ashlar.io/zone", zone),
-                                zones.ofNode(node, Optional.empty()).orElseThrow().segments()));
+                                zones.ofNode(node, Optional.empty())
+                                        .orElseThrow()
+                                        .getSegmentsMap()));
     }
 
     private void assertAcceptsOnly(String name, String source) {
@@ -130,14 +142,13 @@ class VolumesTest {
     }
 
     private void create(String name, String id) {
-        Volume.Source source =
-                id.contains("@")
-                        ? new Volume.Source(
-                                Optional.of(new Volume.OfSnapshot(id)), Optional.empty())
-                        : new Volume.Source(Optional.empty(), Optional.of(new Volume.OfVolume(id)));
-        Optional<Volume.Source> content = id.isEmpty() ? Optional.empty() : Optional.of(source);
-        CreateVolume request = CsiRequests.create(name, 1 << 30, Map.of("mirrors", "1"), content);
-        methods.call("csi.v1.Controller/CreateVolume", Messages.encode(request));
+        VolumeContentSource source =
+                id.contains("@") ? CsiRequests.ofSnapshot(id) : CsiRequests.ofVolume(id);
+        Optional<VolumeContentSource> content =
+                id.isEmpty() ? Optional.empty() : Optional.of(source);
+        CreateVolumeRequest request =
+                CsiRequests.create(name, 1 << 30, Map.of("mirrors", "1"), content);
+        methods.call("csi.v1.Controller/CreateVolume", request.toByteArray());
     }
 
     /** Plays the coordinators of a {@link MemoryCluster}. */

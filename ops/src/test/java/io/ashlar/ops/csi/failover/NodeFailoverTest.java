@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.failover;
 
+import csi.v1.Csi.VolumeCapability.MountVolume;
 import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,7 +25,6 @@ import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.Ref;
-import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.share.ShareStore;
 import io.ashlar.ops.csi.share.Shares;
 import io.ashlar.ops.testing.FaultyClient;
@@ -537,7 +537,7 @@ class NodeFailoverTest {
                         Json.MAPPER.createObjectNode(),
                         true,
                         InstantSource.system());
-        Capability.Mount mount = new Capability.Mount("", List.of(), "");
+        MountVolume mount = MountVolume.getDefaultInstance();
         List.of("n1", "n2")
                 .forEach(node -> sharing.publish("log", node, "node:" + node, mount, false));
         publish("log", "n3");

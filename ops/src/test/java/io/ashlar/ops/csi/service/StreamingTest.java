@@ -1,20 +1,22 @@
 package io.ashlar.ops.csi.service;
 
+import io.ashlar.ops.csi.CsiRequests;
+import csi.v1.Csi.GetMetadataDeltaRequest;
+import java.util.HexFormat;
+import com.google.protobuf.StringValue;
+import io.ashlar.ops.csi.UnixClient;
+import io.ashlar.grpc.UnixServer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Rpc;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
-import io.ashlar.ops.csi.message.Messages;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,15 +30,16 @@ class StreamingTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(100);
 
-    private final Rpc rpc = ServiceLoader.load(Rpc.class).findFirst().orElseThrow();
+    private static final String METHOD = "csi.v1.SnapshotMetadata/GetMetadataDelta";
+
     private final Methods methods = new Methods();
 
     private void stream(Path directory, Consumer<byte[]> responses, Runnable afterwards) {
         Path socket = directory.resolve("s");
-        try (Rpc.Server _ = rpc.serve(socket, methods);
-                Rpc.Client client = rpc.connect(socket, LIMIT)) {
+        try (UnixServer _ = UnixServer.start(socket, methods);
+                UnixClient client = new UnixClient(socket, LIMIT)) {
             try {
-                client.stream("csi.v1.Test/Stream", new byte[0], responses);
+                client.stream(METHOD, new byte[0], responses);
             } finally {
                 afterwards.run();
             }
@@ -46,11 +49,10 @@ class StreamingTest {
     @Test
     void aStreamThatFailsMidwayEndsWithTheError(@TempDir Path directory) {
         methods.addStream(
-                "Test/Stream",
-                OneVolume.class,
+                GetMetadataDeltaRequest.parser(),
                 (_, responses) -> {
-                    responses.accept(new OneVolume("a"));
-                    responses.accept(new OneVolume("b"));
+                    responses.accept(StringValue.of("a"));
+                    responses.accept(StringValue.of("b"));
                     throw new StorageException(ErrorCode.UNAVAILABLE, "no server answers");
                 });
         List<String> received = new ArrayList<>();
@@ -62,20 +64,32 @@ class StreamingTest {
                                         directory,
                                         bytes ->
                                                 received.add(
-                                                        Messages.decode(OneVolume.class, bytes)
-                                                                .volume()),
+                                                        CsiRequests.parse(
+                                                                        StringValue.parser(), bytes)
+                                                                .getValue()),
                                         () -> {}));
         assertEquals(Status.UNAVAILABLE, failure.status());
         assertEquals(List.of("a", "b"), received);
     }
 
     @Test
+    void aMalformedRequestIsRefused() {
+        methods.addStream(GetMetadataDeltaRequest.parser(), (_, _) -> {});
+        for (String bytes : List.of("0a05", "0a02c328", "07", "ffffffffffffffffffffff")) {
+            CallFailure failure =
+                    assertThrows(
+                            CallFailure.class,
+                            () -> methods.call(METHOD, HexFormat.of().parseHex(bytes)));
+            assertEquals(Status.INVALID_ARGUMENT, failure.status(), bytes);
+        }
+    }
+
+    @Test
     void anEndlessStreamStopsWhenItsCallerLeaves(@TempDir Path directory) {
         CompletableFuture<Status> ended = new CompletableFuture<>();
-        OneVolume response = new OneVolume("x".repeat(1000));
+        StringValue response = StringValue.of("x".repeat(1000));
         methods.addStream(
-                "Test/Stream",
-                OneVolume.class,
+                GetMetadataDeltaRequest.parser(),
                 (_, responses) -> {
                     try {
                         while (true) {

@@ -1,5 +1,11 @@
 package io.ashlar.ops.csi.share;
 
+import io.ashlar.ops.csi.CsiRequests;
+import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
+import csi.v1.Csi.VolumeCapability.MountVolume;
+import csi.v1.Csi.ControllerUnpublishVolumeRequest;
+import csi.v1.Csi.ControllerPublishVolumeRequest;
+import csi.v1.Csi.VolumeCapability;
 import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -24,10 +30,6 @@ import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.kubernetes.Metadata;
 import io.ashlar.ops.csi.kubernetes.PersistentVolumes;
 import io.ashlar.ops.csi.kubernetes.Ref;
-import io.ashlar.ops.csi.message.AccessMode;
-import io.ashlar.ops.csi.message.Capability;
-import io.ashlar.ops.csi.message.ControllerCalls;
-import io.ashlar.ops.csi.message.Messages;
 import io.ashlar.ops.csi.nfs.NfsServer;
 import io.ashlar.ops.csi.nfs.Share;
 import io.ashlar.ops.csi.publish.Publishing;
@@ -53,8 +55,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SharesTest {
 
-    private static final Capability.Mount EXT4 =
-            new Capability.Mount("ext4", List.of("noatime,nconnect=2"), "");
+    private static final MountVolume EXT4 =
+            MountVolume.newBuilder()
+                    .setFsType("ext4")
+                    .addAllMountFlags(List.of("noatime,nconnect=2"))
+                    .build();
 
     private final MemoryCluster cluster = MemoryCluster.withTwoVolumes();
     private final MemoryApi api = new MemoryApi();
@@ -199,15 +204,15 @@ class SharesTest {
         publish("n1");
         trustedNetwork = false;
         shares = controller("old");
-        Capability use =
-                new Capability(
-                        Optional.empty(),
-                        Optional.of(EXT4),
-                        Optional.of(new Capability.Access(AccessMode.MULTI_NODE_MULTI_WRITER)));
+        VolumeCapability use =
+                CsiRequests.withMode(Mode.MULTI_NODE_MULTI_WRITER).setMount(EXT4).build();
         byte[] call =
-                Messages.encode(
-                        new ControllerCalls.Publish(
-                                "data", "node:n2", Optional.of(use), false, Map.of()));
+                ControllerPublishVolumeRequest.newBuilder()
+                        .setVolumeId("data")
+                        .setNodeId("node:n2")
+                        .setVolumeCapability(use)
+                        .build()
+                        .toByteArray();
 
         RuntimeException refusal =
                 assertThrows(
@@ -228,15 +233,14 @@ class SharesTest {
         assertEquals(List.of(), api.all());
         direct.unpublish("node:n1");
         publish("n2");
-        Capability use =
-                new Capability(
-                        Optional.empty(),
-                        Optional.of(EXT4),
-                        Optional.of(new Capability.Access(AccessMode.SINGLE_NODE_WRITER)));
+        VolumeCapability use = CsiRequests.withMode(Mode.SINGLE_NODE_WRITER).setMount(EXT4).build();
         byte[] call =
-                Messages.encode(
-                        new ControllerCalls.Publish(
-                                "data", "node:n1", Optional.of(use), false, Map.of()));
+                ControllerPublishVolumeRequest.newBuilder()
+                        .setVolumeId("data")
+                        .setNodeId("node:n1")
+                        .setVolumeCapability(use)
+                        .build()
+                        .toByteArray();
         RuntimeException refusal =
                 assertThrows(
                         RuntimeException.class,
@@ -316,7 +320,11 @@ class SharesTest {
             assertEquals(1, metadata.volume("data").volume().publications().rows().size());
             methods.call(
                     "csi.v1.Controller/ControllerUnpublishVolume",
-                    Messages.encode(new ControllerCalls.Unpublish(id, "node:n1")));
+                    ControllerUnpublishVolumeRequest.newBuilder()
+                            .setVolumeId(id)
+                            .setNodeId("node:n1")
+                            .build()
+                            .toByteArray());
         }
         assertEquals(List.of(), metadata.volume("data").volume().publications().rows());
     }
@@ -479,11 +487,18 @@ class SharesTest {
     })
     void anUnsafeCombinationIsRefusedByName(String type, String options, String cause) {
         assertTrue(
-                shares.mountProblem(new Capability.Mount(type, List.of(options), ""))
+                shares.mountProblem(
+                                MountVolume.newBuilder()
+                                        .setFsType(type)
+                                        .addAllMountFlags(List.of(options))
+                                        .build())
                         .orElseThrow()
                         .contains(cause));
         assertEquals(
                 Optional.empty(),
-                shares.mountProblem(new Capability.Mount("", List.of("hard,vers=4.1"), "")));
+                shares.mountProblem(
+                        MountVolume.newBuilder()
+                                .addAllMountFlags(List.of("hard,vers=4.1"))
+                                .build()));
     }
 }

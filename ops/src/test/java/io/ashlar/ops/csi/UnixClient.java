@@ -1,7 +1,10 @@
-package io.ashlar.grpc;
+package io.ashlar.ops.csi;
 
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.ashlar.grpc.PlainBytes;
 import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Rpc;
+
 import io.ashlar.common.rpc.Status;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -21,13 +24,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A gRPC client for blocking calls over a Unix domain socket. */
-final class UnixClient implements Rpc.Client {
+public final class UnixClient implements AutoCloseable {
 
-    private final EventLoopGroup loop = GrpcCalls.loop();
+    private final EventLoopGroup loop =
+            new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final Duration timeout;
     private final ManagedChannel channel;
 
-    UnixClient(Path socket, Duration timeout) {
+    public UnixClient(Path socket, Duration timeout) {
         this.timeout = timeout;
         this.channel =
                 NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
@@ -41,7 +45,6 @@ final class UnixClient implements Rpc.Client {
                         .build();
     }
 
-    @Override
     public byte[] call(String method, byte[] request) {
 
         try {
@@ -52,7 +55,6 @@ final class UnixClient implements Rpc.Client {
         }
     }
 
-    @Override
     public void stream(String method, byte[] request, Consumer<byte[]> responses) {
         ClientCall<byte[], byte[]> call =
                 channel.newCall(PlainBytes.method(method, MethodType.SERVER_STREAMING), limit());
@@ -78,6 +80,6 @@ final class UnixClient implements Rpc.Client {
     @Override
     public void close() {
         channel.shutdownNow();
-        GrpcCalls.end(loop);
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }
