@@ -24,11 +24,9 @@ public final class NamedStores {
         this.cluster = cluster;
     }
 
-    /** Lists the stores, without their secrets. An earlier metadata leader has none. */
+    /** Lists the stores, without their secrets. */
     public List<StoreRow> list() {
-        return Rejections.ifSupported(
-                        () -> cluster.ask(new Query.ListStores(), Answer.NamedStores.class).rows())
-                .orElse(List.of());
+        return  cluster.ask(new Query.ListStores(), Answer.NamedStores.class).rows();
     }
 
     /**

@@ -27,11 +27,9 @@ public final class Receivers {
         this.cluster = cluster;
     }
 
-    /** Lists the receivers, without their secrets. An earlier metadata leader has none. */
+    /** Lists the receivers, without their secrets. */
     public List<ReceiverRow> list() {
-        return Rejections.ifSupported(
-                        () -> cluster.ask(new Query.ListReceivers(), Answer.Receivers.class).rows())
-                .orElse(List.of());
+        return  cluster.ask(new Query.ListReceivers(), Answer.Receivers.class).rows();
     }
 
     /** Adds a receiver, and removes it again if the leader's test message does not reach it. */

@@ -21,9 +21,7 @@ public final class EventHistory {
             return recent;
         }
         List<NewsRow> older =
-                rows(metadata, new Query.ReadOlderNewsPage(from, count))
-                        .or(() -> rows(metadata, new Query.ReadOlderNews()))
-                        .orElse(List.of());
+                metadata.ask(new Query.ReadOlderNewsPage(from, count), Answer.News.class).rows();
         List<NewsRow> rows =
                 Stream.concat(
                                 older.stream()
@@ -35,7 +33,5 @@ public final class EventHistory {
         return new Answer.News(rows, rows.getLast().number() + 1);
     }
 
-    private static Optional<List<NewsRow>> rows(MetadataClient metadata, Query query) {
-        return Rejections.ifSupported(() -> metadata.ask(query, Answer.News.class).rows());
-    }
+
 }

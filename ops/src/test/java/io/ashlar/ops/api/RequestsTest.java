@@ -368,7 +368,7 @@ class RequestsTest {
         assertEquals(before.size() + Chronicle.MOST_ROWS, after.size());
         assertEquals(0, api.cluster.asked(Query.ReadOlderNews.class));
 
-        api.cluster.actAsOlderLeader(Query.ReadOlderNewsPage.class);
+        
         assertEquals(
                 before.getFirst(),
                 api.admin

@@ -60,11 +60,10 @@ public final class RestoreHolds {
         }
     }
 
-    /** Returns the restores that have not ended. An earlier metadata leader records none. */
+    /** Returns the restores that have not ended. */
     public static List<RewriteRow> recorded(MetadataClient metadata) {
         Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
-        return Rejections.ifSupported(() -> metadata.ask(all, Answer.Rewrites.class).rows())
-                .orElse(List.of())
+        return  metadata.ask(all, Answer.Rewrites.class).rows()
                 .stream()
                 .filter(row -> row.source().kind() == RewriteSource.Kind.RESTORE)
                 .toList();

@@ -119,11 +119,7 @@ public final class ServerMaintenance {
             return Optional.empty();
         }
         String outdated =
-                paths().map(known ->
-                                known.unchecked().stream()
-                                        .map(ServerId::name)
-                                        .collect(Collectors.joining(", ")))
-                        .orElse("the metadata leader");
+                paths().unchecked().stream().map(ServerId::name).collect(Collectors.joining(", "));
         return outdated.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -143,16 +139,15 @@ public final class ServerMaintenance {
             return List.of();
         }
         Polling reconnect = new Polling();
-        Optional<Answer.ServerPaths> paths = paths();
-        while (paths.filter(Answer.ServerPaths::connecting).isPresent()
+        Answer.ServerPaths paths =  paths();
+        while (paths.connecting()
                 && !polling.exceeds(timeout)
                 && !reconnect.exceeds(RECONNECT_TIMEOUT)) {
             reconnect.pause();
             paths = paths();
         }
-        List<String> messages = new ArrayList<>();
-        paths.ifPresent(known -> messages.addAll(known.missing()));
-        if (paths.filter(Answer.ServerPaths::connecting).isPresent()) {
+        List<String> messages = new ArrayList<>(paths.missing());
+        if (paths.connecting()) {
             messages.add(
                     "not all NVMe hosts have connected to server '%s' yet: see 'ashlar status' in a minute"
                             .formatted(server));
@@ -162,12 +157,7 @@ public final class ServerMaintenance {
                 .toList();
     }
 
-    /** Empty if the leader runs an earlier version. */
-    private Optional<Answer.ServerPaths> paths() {
-        return Rejections.ifSupported(() ->
-                Answers.retryWhileUnavailable(() ->
-                        metadata.ask(new Query.ShowServerPaths(server), Answer.ServerPaths.class)));
-    }
+private Answer.ServerPaths paths() { return Answers.retryWhileUnavailable(() -> metadata.ask(new Query.ShowServerPaths(server), Answer.ServerPaths.class)); }
 
     /**
      * Refuses to stop a machine whose metadata peer is needed for the quorum. A machine can have

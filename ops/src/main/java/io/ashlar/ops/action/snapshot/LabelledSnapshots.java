@@ -40,14 +40,10 @@ public final class LabelledSnapshots {
         return all;
     }
 
-    /** Lists a volume's snapshots, oldest first. A leader of an earlier version knows no labels. */
+    /** Lists a volume's snapshots, oldest first.  */
     public List<FoundSnapshot> ofVolume(String volume) {
-        VolumeView view = metadata.volumeOrRetained(volume);
-        return Rejections.ifSupported(() -> find(volume + "@", 0))
-                .orElseGet(() ->
-                        view.namedSnapshots().stream()
-                                .map(row -> new FoundSnapshot(volume, row, Map.of()))
-                                .toList());
+        var _ = metadata.volumeOrRetained(volume); // throws if there is no such volume
+return find(volume + "@", 0);
     }
 
     public FoundSnapshot get(SnapshotName name) {

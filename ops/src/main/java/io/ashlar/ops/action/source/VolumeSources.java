@@ -50,7 +50,7 @@ public final class VolumeSources {
         this.cluster = cluster;
     }
 
-    /** Lists all sources. An earlier metadata leader has none. */
+    /** Lists all sources. */
     public static List<SourceStatus> list(MetadataClient metadata) {
         return ask(metadata, Optional.empty());
     }
@@ -61,9 +61,8 @@ public final class VolumeSources {
     }
 
     private static List<SourceStatus> ask(MetadataClient metadata, Optional<VolumeId> volume) {
-        return Rejections.ifSupported(() ->
-                        metadata.ask(new Query.ListSources(volume), Answer.Sources.class).sources())
-                .orElse(List.of());
+        return 
+                        metadata.ask(new Query.ListSources(volume), Answer.Sources.class).sources();
     }
 
     /**

@@ -41,7 +41,7 @@ public final class ClientReconnect {
             if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
-                        "clients of volume '%s' at %s were not disconnected: no confirmation within %d s; servers of an older version do not support this"
+                        "clients of volume '%s' at %s were not disconnected: no confirmation within %d s"
                                 .formatted(volume, wanted.awaited(), TIMEOUT.toSeconds()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -22,9 +22,7 @@ public final class DiskIdentities {
 
     /** Returns a volume's identity, unless that is its own. */
     public Optional<DiskIdentity> adopted(VolumeId volume) {
-        return Rejections.ifSupported(
-                        () -> metadata.ask(new Query.ReadIdentity(volume), Answer.Identity.class))
-                .flatMap(Answer.Identity::adopted);
+        return metadata.ask(new Query.ReadIdentity(volume), Answer.Identity.class).adopted();
     }
 
     /** Gives a copy the identity of its original, or returns the reason why it cannot have it. */

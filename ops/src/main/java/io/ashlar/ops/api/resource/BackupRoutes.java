@@ -403,13 +403,12 @@ final class BackupRoutes {
             return;
         }
         List<String> stores =
-                Rejections.ifSupported(() ->
+                
                                 call.unfiltered()
                                         .ask(
                                                 new Query.ListProtectedStores(name.volume()),
                                                 Answer.Stores.class)
-                                        .locations())
-                        .orElse(List.of());
+                                        .locations();
         if (stores.contains(store(call).location())) {
             throw new StorageException(
                     ErrorCode.DENIED,
