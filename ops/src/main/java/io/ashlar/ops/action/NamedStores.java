@@ -7,7 +7,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.StoreRow;
 import io.ashlar.ops.backup.RecoveryKit;
 import io.ashlar.ops.backup.StoreDefinition;
@@ -26,7 +25,7 @@ public final class NamedStores {
 
     /** Lists the stores, without their secrets. */
     public List<StoreRow> list() {
-        return  cluster.ask(new Query.ListStores(), Answer.NamedStores.class).rows();
+        return cluster.ask(new Query.ListStores(), Answer.NamedStores.class).rows();
     }
 
     /**

@@ -7,7 +7,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.ReceiverRow;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.notify.ReceiverSettings;
@@ -29,7 +28,7 @@ public final class Receivers {
 
     /** Lists the receivers, without their secrets. */
     public List<ReceiverRow> list() {
-        return  cluster.ask(new Query.ListReceivers(), Answer.Receivers.class).rows();
+        return cluster.ask(new Query.ListReceivers(), Answer.Receivers.class).rows();
     }
 
     /** Adds a receiver, and removes it again if the leader's test message does not reach it. */

@@ -71,15 +71,10 @@ public final class ApiJobs {
     public RevertReport revert(SnapshotName name) {
         Result done =
                 result(
-                        run(
-                                "POST",
-                                RelayClient.path(
-                                        "volumes",
-                                        name.volume(),
-                                        "snapshots",
-                                        name.snapshot(),
-                                        "revert"),
-                                Optional.empty()));
+                        "POST",
+                        RelayClient.path(
+                                "volumes", name.volume(), "snapshots", name.snapshot(), "revert"),
+                        Optional.empty());
         return new RevertReport(
                 name.toString(), done.bytes.orElseThrow(), done.previous(name.volume()).orElse(""));
     }
@@ -89,11 +84,9 @@ public final class ApiJobs {
         String volume = volume(target);
         Result done =
                 result(
-                        run(
-                                "POST",
-                                RelayClient.path(
-                                        "backup-stores", store, "volumes", volume, "backups"),
-                                Optional.of(new NewBackup(name(target), full))));
+                        "POST",
+                        RelayClient.path("backup-stores", store, "volumes", volume, "backups"),
+                        Optional.of(new NewBackup(name(target), full)));
         return new BackupsReport(List.of(find(store, volume + "@" + done.backup.orElseThrow())));
     }
 
@@ -150,10 +143,9 @@ public final class ApiJobs {
         String volume = to.orElse(backup.volume());
         Result done =
                 result(
-                        run(
-                                "POST",
-                                path(store, backup.volume(), backup.name()) + "/restore",
-                                Optional.of(new Restore(volume, overwrite, settings.byKey()))));
+                        "POST",
+                        path(store, backup.volume(), backup.name()) + "/restore",
+                        Optional.of(new Restore(volume, overwrite, settings.byKey())));
         return new RestoreReport(
                 new TransferReport(
                         "restored",
@@ -168,11 +160,7 @@ public final class ApiJobs {
 
     public BackupPruneReport delete(String store, SnapshotName backup) {
         Result done =
-                result(
-                        run(
-                                "DELETE",
-                                path(store, backup.volume(), backup.snapshot()),
-                                Optional.empty()));
+                result("DELETE", path(store, backup.volume(), backup.snapshot()), Optional.empty());
         return new BackupPruneReport(
                 backup.volume(), List.of(backup.snapshot()), done.bytes.orElse(0L));
     }
@@ -228,6 +216,11 @@ public final class ApiJobs {
         }
     }
 
+    /** Runs a job that must succeed. */
+    private Result result(String method, String path, Optional<Record> body) {
+        return result(run(method, path, body));
+    }
+
     private Result result(Job job) {
         if (job.error.isPresent()) {
             throw new StorageException(
@@ -251,10 +244,9 @@ public final class ApiJobs {
         String volume = to.orElse(backup.volume());
         var _ =
                 result(
-                        run(
-                                "POST",
-                                path(store, backup.volume(), backup.name()) + "/restore",
-                                Optional.of(new InstantRestore(volume, true, settings.byKey()))));
+                        "POST",
+                        path(store, backup.volume(), backup.name()) + "/restore",
+                        Optional.of(new InstantRestore(volume, true, settings.byKey())));
         return SourceStartReport.since(startNanos, volume, backup.volume() + "@" + backup.name());
     }
 }

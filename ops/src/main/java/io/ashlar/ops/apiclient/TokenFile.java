@@ -18,12 +18,16 @@ public final class TokenFile {
 
     /** Reads a file, or standard input for {@code -}. */
     public static String read(Path file) {
+        return secret(text(file));
+    }
+
+    /** Reads any credentials from a file, or from standard input for {@code -}. */
+    public static TextFile text(Path file) {
         if (!file.toString().equals("-")) {
-            return secret(TextFile.read(file));
+            return TextFile.read(file);
         }
         try {
-            return secret(
-                    TextFile.of(Path.of("standard input"), System.in.readNBytes(MAX_INPUT_BYTES)));
+            return TextFile.of(Path.of("standard input"), System.in.readNBytes(MAX_INPUT_BYTES));
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot read standard input: " + Reason.of(e), e);

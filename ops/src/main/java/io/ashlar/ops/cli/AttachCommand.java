@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.action.Arguments;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.MachineList;
@@ -133,11 +134,8 @@ final class AttachCommand implements Runnable {
     }
 
     private Attachment.Wish request() {
-        try {
-            return new Attachment.Wish(volume, device, connections, timeout, deadTimeout);
-        } catch (IllegalArgumentException e) {
-            throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
-        }
+        return Arguments.checked(
+                () -> new Attachment.Wish(volume, device, connections, timeout, deadTimeout));
     }
 
     private List<HostPort> addresses() {

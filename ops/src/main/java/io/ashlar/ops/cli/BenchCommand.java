@@ -4,7 +4,6 @@ import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.metadata.api.Answer;
@@ -65,7 +64,7 @@ final class BenchCommand implements Runnable {
                     new Job("1 MiB write, depth 8", false, 1 << 20, 8, true));
 
     private final Session session;
-    private final PrintWriter progress;
+    private final PrintWriter err;
 
     @Parameters(paramLabel = "VOLUME")
     private String volume = "";
@@ -96,9 +95,9 @@ final class BenchCommand implements Runnable {
             description = "Uses TLS for --nvme-host, with the host's key in this file.")
     private Optional<Path> nvmeTlsKey = Optional.empty();
 
-    BenchCommand(Session session, PrintWriter progress) {
+    BenchCommand(Session session, PrintWriter err) {
         this.session = session;
-        this.progress = progress;
+        this.err = err;
     }
 
     @Override
@@ -106,7 +105,7 @@ final class BenchCommand implements Runnable {
         if (nvmeTlsKey.isPresent() && nvmeHost.isEmpty()) {
             throw new StorageException(ErrorCode.INVALID, "--nvme-tls-key needs --nvme-host");
         }
-        VolumeView view = session.ask(new Query.ShowVolume(volume), Answer.Volume.class).view();
+        VolumeView view = session.volume(volume);
         session.print(nvmeHost.map(host -> overNvme(view, host)).orElseGet(() -> overNbd(view)));
     }
 
@@ -120,8 +119,9 @@ final class BenchCommand implements Runnable {
 
     private BenchReport overNvme(VolumeView view, String host) {
         Publication publication = publication(view, host);
-        ClusterId cluster = session.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
-        SubsystemNqn base = new SubsystemNqn(cluster, view.volume().id(), Optional.empty());
+
+        SubsystemNqn base =
+                new SubsystemNqn(session.clusterId(), view.volume().id(), Optional.empty());
         String nqn = NumberedSubsystems.nqn(base, publication).toString();
         String hostNqn =
                 NodeNqn.isNodeId(host) ? new NodeNqn(host, publication.number()).toString() : host;
@@ -158,8 +158,8 @@ final class BenchCommand implements Runnable {
         List<BenchReport.Load> loads = new ArrayList<>();
         for (Job job : JOBS) {
             if (write || !job.writes()) {
-                progress.println(job.name() + " for " + duration.toSeconds() + " s");
-                progress.flush();
+                err.println(job.name() + " for " + duration.toSeconds() + " s");
+                err.flush();
                 loads.add(measure.apply(job));
             }
         }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.apiclient.TokenFile;
 import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
@@ -197,7 +198,8 @@ final class BucketOptions {
         return systemCa ? Optional.of("") : ca.map(file -> joined(file, certificates(file)));
     }
 
-    private static List<String> certificates(Path file) {
+    /** Returns the PEM certificates in a file, without anything else that it holds. */
+    static List<String> certificates(Path file) {
         return CERTIFICATE
                 .matcher(String.join("\n", TextFile.read(file).lines()))
                 .results()
@@ -224,7 +226,7 @@ final class BucketOptions {
 
     /** Reads an environment file, or an AWS credentials file with one profile. */
     private static Map<String, String> readKeys(Path path) {
-        TextFile file = path.toString().equals("-") ? standardInput() : TextFile.read(path);
+        TextFile file = TokenFile.text(path);
         Map<String, String> values = new HashMap<>();
         for (int i = 0; i < file.lines().size(); i++) {
             Matcher line = ASSIGNMENT.matcher(file.lines().get(i));
@@ -234,15 +236,6 @@ final class BucketOptions {
             }
         }
         return checked(file.path().toString(), values);
-    }
-
-    private static TextFile standardInput() {
-        try {
-            return TextFile.of(Path.of("standard input"), System.in.readNBytes(1 << 20));
-        } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.IO, "cannot read standard input: " + Reason.of(e), e);
-        }
     }
 
     private static Map<String, String> checked(String source, Map<String, String> values) {

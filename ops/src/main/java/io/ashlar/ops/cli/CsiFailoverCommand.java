@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.MetadataClient;
@@ -53,8 +52,7 @@ final class CsiFailoverCommand implements Runnable {
         ServiceAccount pod = new ServiceAccount(account);
         ShareStore shares = new ShareStore(pod.server(System.getenv()).connect(), pod.namespace());
         try (MetadataClient metadata = session.lazyClient()) {
-            Failover failover =
-                    new Failover(MetadataRequests.over(metadata), shares, maxLostPercent);
+            Failover failover = new Failover(metadata, shares, maxLostPercent);
             Thread task = Thread.ofPlatform().daemon().name("failover").start(failover::repeat);
             Daemon.serve("Kubernetes failover", readyFile, task::interrupt);
         }

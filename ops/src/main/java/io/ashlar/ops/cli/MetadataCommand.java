@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.action.Arguments;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -163,11 +164,7 @@ final class MetadataCommand implements Runnable, CheckedOptions {
     }
 
     private static PeerConfig config(String id, PeerList peers, Path directory) {
-        try {
-            return PeerConfig.of(id, peers.text(), directory);
-        } catch (IllegalArgumentException e) {
-            throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
-        }
+        return Arguments.checked(() -> PeerConfig.of(id, peers.text(), directory));
     }
 
     /**

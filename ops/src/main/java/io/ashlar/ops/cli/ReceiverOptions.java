@@ -12,8 +12,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -142,7 +140,7 @@ final class ReceiverOptions {
                 "",
                 "",
                 secret(),
-                authorities(),
+                caFile.map(ReceiverOptions::authorities).orElse(""),
                 period.toSeconds());
     }
 
@@ -164,7 +162,7 @@ final class ReceiverOptions {
                 from.orElse(to.getFirst()),
                 user.orElse(""),
                 secret(),
-                authorities(),
+                caFile.map(ReceiverOptions::authorities).orElse(""),
                 0);
     }
 
@@ -176,33 +174,16 @@ final class ReceiverOptions {
                 TextFile.read(secretFile.get()).lines().stream()
                         .filter(line -> !line.isEmpty())
                         .toList();
-        if (lines.size() != 1) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    secretFile.get() + " must have exactly one line, with the secret");
-        }
+        require(
+                lines.size() == 1,
+                secretFile.get() + " must have exactly one line, with the secret");
         return lines.getFirst();
     }
 
-    private String authorities() {
-        return caFile.map(
-                        file -> {
-                            String pem = String.join("\n", TextFile.read(file).lines());
-                            String certificates =
-                                    Pattern.compile(
-                                                    "(?s)-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----")
-                                            .matcher(pem)
-                                            .results()
-                                            .map(found -> found.group() + "\n")
-                                            .collect(Collectors.joining());
-                            if (certificates.isEmpty()) {
-                                throw new StorageException(
-                                        ErrorCode.INVALID,
-                                        file + " has no certificate in PEM format");
-                            }
-                            return certificates;
-                        })
-                .orElse("");
+    private static String authorities(Path file) {
+        List<String> certificates = BucketOptions.certificates(file);
+        require(!certificates.isEmpty(), file + " has no certificate in PEM format");
+        return String.join("\n", certificates) + "\n";
     }
 
     private static void require(boolean condition, String usage) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.action.Arguments;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
@@ -341,11 +342,8 @@ final class ServerCommand implements Runnable, CheckedOptions {
     private ServerConfig config(long mapBytes) {
         Path home = directory.orElseThrow(() -> missing("--dir DIR"));
         ServerId id = name.orElseThrow(() -> missing("--name NAME"));
-        try {
-            return config(id, home, session.namedGroup(), mapBytes, security(), nvme.config());
-        } catch (IllegalArgumentException e) {
-            throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
-        }
+        return Arguments.checked(
+                () -> config(id, home, session.namedGroup(), mapBytes, security(), nvme.config()));
     }
 
     private ServerConfig config(
@@ -424,7 +422,7 @@ final class ServerCommand implements Runnable, CheckedOptions {
     void list(
             @Option(names = "--watch", description = "Refreshes the list every second.")
                     boolean watch) {
-        session.print(watch, () -> ServersReport.of(servers()));
+        session.print(watch, () -> ServersReport.of(session.serverDetails()));
     }
 
     @LongRunning(until = "the server has no mirrors", waits = false)
@@ -456,7 +454,7 @@ final class ServerCommand implements Runnable, CheckedOptions {
      */
     private List<Problem> stuck(String server) {
         try {
-            return servers().problems().stream()
+            return session.serverDetails().problems().stream()
                     .filter(problem ->
                             Set.of(ProblemKind.STUCK.id(), ProblemKind.LAST_PATH.id())
                                     .contains(problem.kind()))
@@ -465,10 +463,6 @@ final class ServerCommand implements Runnable, CheckedOptions {
         } catch (StorageException e) {
             return List.of();
         }
-    }
-
-    private Answer.Servers servers() {
-        return session.serverDetails();
     }
 
     @Command(

@@ -3,10 +3,8 @@ package io.ashlar.ops.cluster;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.NewsRow;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads cluster events, including the important ones that the event log itself has dropped. */
@@ -32,6 +30,4 @@ public final class EventHistory {
                         .toList();
         return new Answer.News(rows, rows.getLast().number() + 1);
     }
-
-
 }

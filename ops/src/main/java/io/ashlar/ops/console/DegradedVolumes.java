@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.explain.Overview;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,7 +46,7 @@ final class DegradedVolumes {
      */
     static DegradedVolumes scan(MetadataClient metadata, Set<String> waiting) {
         DegradedVolumes result = new DegradedVolumes(waiting);
-        Answers.volumePages(metadata)
+        metadata.volumePages()
                 .withRetained()
                 .each(
                         true,

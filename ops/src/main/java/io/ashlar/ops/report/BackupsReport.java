@@ -29,12 +29,7 @@ public record BackupsReport(List<Backup> backups, List<BackupCheckReport.Checked
             long data,
             long sent,
             String cluster,
-            long volumeId) {
-        /** Creates an entry without a cluster id and volume id. */
-        public Backup(String volume, String name, String at, long size, long data, long sent) {
-            this(volume, name, at, size, data, sent, "", 0);
-        }
-    }
+            long volumeId) {}
 
     /** Creates a list without damaged backups. */
     public BackupsReport(List<Backup> backups) {

@@ -15,11 +15,6 @@ public record BenchReport(String volume, String uri, List<Load> loads) implement
     private static final int WIDTH = 40;
     private static final double DECADES = 5; // from 10 us to 1 s
 
-    /** Copies the list. */
-    public BenchReport {
-        loads = List.copyOf(loads);
-    }
-
     /**
      * The results of one workload.
      *

@@ -16,11 +16,6 @@ public record CheckReport(
         int volumes, int devicesCompared, int devices, int mirrorsCompared, List<Finding> findings)
         implements Report {
 
-    /** Copies the list. */
-    public CheckReport {
-        findings = List.copyOf(findings);
-    }
-
     /**
      * One mismatch.
      *

@@ -11,11 +11,6 @@ import java.util.List;
  */
 public record ConfigReport(String file, String command, List<String> mistakes) implements Report {
 
-    /** Copies the list. */
-    public ConfigReport {
-        mistakes = List.copyOf(mistakes);
-    }
-
     @Override
     public String text() {
         return mistakes.isEmpty()

@@ -23,11 +23,6 @@ public record RebuildReport(
         String written)
         implements Report {
 
-    /** Copies the list. */
-    public RebuildReport {
-        questions = List.copyOf(questions);
-    }
-
     /**
      * A volume that needs the operator's decision, with the reasons why its recovery is uncertain.
      *

@@ -10,11 +10,6 @@ import java.util.List;
  */
 public record RekeyReport(String masterKey, List<String> volumes) implements Report {
 
-    /** Copies the list. */
-    public RekeyReport {
-        volumes = List.copyOf(volumes);
-    }
-
     @Override
     public String text() {
         return volumes.isEmpty()

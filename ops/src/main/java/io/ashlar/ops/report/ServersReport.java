@@ -49,34 +49,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
             Optional<String> version,
             List<Unreached> unreached,
             Optional<Maintenance> maintenance,
-            Optional<String> nvme) {
-        /** Creates a server that is not in maintenance mode, and does not listen for NVMe. */
-        public Server(
-                String name,
-                String zone,
-                String state,
-                String peer,
-                String nbd,
-                List<Device> devices,
-                boolean draining,
-                long mirrors,
-                Optional<String> version,
-                List<Unreached> unreached) {
-            this(
-                    name,
-                    zone,
-                    state,
-                    peer,
-                    nbd,
-                    devices,
-                    draining,
-                    mirrors,
-                    version,
-                    unreached,
-                    Optional.empty(),
-                    Optional.empty());
-        }
-    }
+            Optional<String> nvme) {}
 
     /**
      * A maintenance window. Times are in ISO 8601 format.
@@ -123,21 +96,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
             long placed,
             Optional<Long> used,
             Optional<Long> free,
-            Optional<String> deviceClass) {
-
-        /** Creates a device without a class. */
-        public Device(
-                String id,
-                String path,
-                long capacity,
-                String state,
-                long mirrors,
-                long placed,
-                Optional<Long> used,
-                Optional<Long> free) {
-            this(id, path, capacity, state, mirrors, placed, used, free, Optional.empty());
-        }
-    }
+            Optional<String> deviceClass) {}
 
     /** Builds the report from the metadata group's answer. */
     public static ServersReport of(Answer.Servers answer) {

@@ -39,7 +39,8 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
             long group,
             long schedule) {
 
-        private static Snapshot of(String volume, SnapshotRow row, Instant now) {
+        /** Describes a snapshot at the time {@code now}. */
+        public static Snapshot of(String volume, SnapshotRow row, Instant now) {
             Instant at = Instant.ofEpochMilli(row.atMillis());
             return new Snapshot(
                     volume,

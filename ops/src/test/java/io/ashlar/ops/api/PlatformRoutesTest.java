@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.rewrite.SnapshotRevert;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.TokenClient;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.RevertReport;
 import java.nio.file.Path;
 import java.util.List;
@@ -157,9 +156,7 @@ class PlatformRoutesTest {
     void aRevertNeverDeletesItsOwnSourceAsThePreviousContent() {
         tenant.send("POST " + DISK + "/snapshots {'name':'until'}").expect(201);
         TokenRow token =
-                Answers.expect(api.cluster.ask(new Query.ListTokens()), Answer.Tokens.class)
-                        .tokens()
-                        .getFirst();
+                api.cluster.ask(new Query.ListTokens(), Answer.Tokens.class).tokens().getFirst();
         TokenClient cluster = new TokenClient(api.cluster, Optional.empty(), token);
         for (String previous : List.of("a-1@s", "", "a-1@until")) {
             assertEquals(

@@ -13,7 +13,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.ops.cluster.Answers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -350,7 +349,8 @@ class RequestsTest {
     void aBusyTenantDoesNotEraseTheHistoryOfServers() {
         List<String> before = api.admin.list("/v1/events", "message");
         long token =
-                Answers.expect(api.cluster.ask(new Query.ListTokens()), Answer.Tokens.class)
+                api.cluster
+                        .ask(new Query.ListTokens(), Answer.Tokens.class)
                         .tokens()
                         .getFirst()
                         .id();
@@ -368,7 +368,6 @@ class RequestsTest {
         assertEquals(before.size() + Chronicle.MOST_ROWS, after.size());
         assertEquals(0, api.cluster.asked(Query.ReadOlderNews.class));
 
-        
         assertEquals(
                 before.getFirst(),
                 api.admin

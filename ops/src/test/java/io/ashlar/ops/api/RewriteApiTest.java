@@ -9,7 +9,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Liveness;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteSource;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.testing.SampleRewrites;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,8 +33,8 @@ class RewriteApiTest {
         RewriteSource source = SampleRewrites.restoreFrom(store.resolve("other"), "");
         VolumeId db = new VolumeId(api.admin.send("GET " + DB).expect(200).get("id").asLong());
 
-        Answers.expect(
-                api.cluster.submit(SampleRewrites.start(db, source, RewriteProgress.Undo.SNAPSHOT)),
+        api.cluster.submit(
+                SampleRewrites.start(db, source, RewriteProgress.Undo.SNAPSHOT),
                 Answer.Rewrites.class);
         api.cluster.pass(Liveness.TIMEOUT);
     }

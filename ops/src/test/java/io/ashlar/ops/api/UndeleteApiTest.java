@@ -9,7 +9,6 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.cli.CommandRunner;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -94,7 +93,7 @@ class UndeleteApiTest {
     void aNameThatSeveralVolumesHadNeedsTheId() {
         String first = "db~" + createAndDelete("db");
         String second = "db~" + createAndDelete("db");
-        RecoverableVolumes deleted = new RecoverableVolumes(MetadataRequests.over(api.cluster));
+        RecoverableVolumes deleted = new RecoverableVolumes(api.cluster);
         assertFails(ErrorCode.CONFLICT, () -> deleted.get("db"));
         assertFails(ErrorCode.NOT_FOUND, () -> deleted.get("d"));
         assertTrue(ashlar("volume list --deleted").contains(second));

@@ -10,7 +10,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.explain.Overview;
 import io.ashlar.ops.report.ExplainReport;
 import io.ashlar.ops.json.Json;
@@ -162,8 +161,7 @@ class ClusterWatchTest {
     void tellsTheLastBackupsOfTheListedVolumes() throws IOException {
         create(2);
         cluster.snapshot("volume-1", "monday", 1);
-        SnapshotRow snapshot =
-                MetadataRequests.over(cluster).volume("volume-1").snapshots().getFirst();
+        SnapshotRow snapshot = cluster.volume("volume-1").snapshots().getFirst();
         BackupRow backup =
                 new BackupRow(snapshot.volume(), snapshot.id(), 1, "/backups", "monday", List.of());
         cluster.submit(new Command.RecordBackup(backup, 0, 0));

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.api.MetadataClient;
 import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.ops.api.ApiClient;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -127,7 +127,7 @@ class ApiIT {
                         tutorial::output,
                         log -> log.contains("waiting for the label") || !tutorial.running());
                 assertTrue(tutorial.running(), tutorial::output);
-                MetadataRequests metadata = MetadataRequests.over(CLUSTER.metadata());
+                MetadataClient metadata = CLUSTER.metadata();
                 String job = metadata.volume("partial").volume().labels().getOrDefault("job", "");
                 metadata.submit(
                         new Command.SetLabels(

@@ -23,7 +23,6 @@ import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.cli.CommandRunner;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.testing.FaultyClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +90,7 @@ class BackupIT {
     }
 
     private VolumeRow row(String name) {
-        return MetadataRequests.over(cluster.metadata()).volume(name).volume();
+        return cluster.metadata().volume(name).volume();
     }
 
     private void fails(String why, String... words) {
@@ -364,7 +363,7 @@ class BackupIT {
         backup("restore", "app@again");
         assertEquals(
                 Optional.of(original.id()),
-                new DiskIdentities(MetadataRequests.over(cluster.metadata()))
+                new DiskIdentities(cluster.metadata())
                         .adopted(row("app").id())
                         .map(DiskIdentity::volume),
                 "a second restore still has the first volume's identity");

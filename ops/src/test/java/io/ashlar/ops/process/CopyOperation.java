@@ -3,7 +3,6 @@ package io.ashlar.ops.process;
 import static io.ashlar.ops.process.FilledCluster.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.replication.ReplicationGroups;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -234,8 +233,7 @@ enum CopyOperation {
                             + " --token-file "
                             + token
                             + site.masterKey());
-            ReplicationGroups groups =
-                    new ReplicationGroups(MetadataRequests.over(replica.cluster().metadata()));
+            ReplicationGroups groups = new ReplicationGroups(replica.cluster().metadata());
             Await.until(
                     "the replica has a point",
                     LIMIT,

@@ -23,7 +23,6 @@ import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.api.ApiServer;
 import io.ashlar.ops.api.resource.ApiSettings;
 import io.ashlar.ops.cli.CommandRunner;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.runner.Runner;
 import io.ashlar.ops.testing.FaultyClient;
 import java.io.IOException;
@@ -194,9 +193,7 @@ final class InProcessSite implements AutoCloseable {
         Await.until(
                 "the problem " + kind.id(),
                 LIMIT,
-                () ->
-                        Answers.expect(metadata.ask(new Query.ShowStatus()), Answer.Status.class)
-                                .problems(),
+                () -> metadata.ask(new Query.ShowStatus(), Answer.Status.class).problems(),
                 problems ->
                         problems.stream().anyMatch(problem -> problem.kind().equals(kind.id())));
     }

@@ -26,7 +26,6 @@ import io.ashlar.ops.authority.JoinToken;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.OfflineEnrolment;
 import io.ashlar.ops.cli.CommandRunner;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -249,7 +248,7 @@ final class LocalCluster implements AutoCloseable {
         List.copyOf(paused).forEach(this::resume);
         startStopped();
         awaitServers();
-        RecoverableVolumes deleted = new RecoverableVolumes(MetadataRequests.over(metadata));
+        RecoverableVolumes deleted = new RecoverableVolumes(metadata);
         deleted.list("").forEach(deleted::purge);
         if (metadata.ask(new Query.ListVolumes(false, VolumeSelection.ALL, /* retained= */ true))
                 instanceof Answer.Volumes(var volumes, _, _)) {

@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,7 +191,7 @@ class RenewalIT {
 
     private JobState schedule() {
         JobState state =
-                MetadataRequests.over(cluster.metadata())
+                cluster.metadata()
                         .ask(new Query.ListJobs(List.of()), Answer.Jobs.class)
                         .jobs()
                         .getFirst()
@@ -226,7 +225,8 @@ class RenewalIT {
             ports.add(site.cluster().api());
             ports.add(member.self().orElseThrow().agent().orElseThrow());
             for (ServerRow server :
-                    MetadataRequests.over(site.cluster().metadata())
+                    site.cluster()
+                            .metadata()
                             .ask(new Query.ListServers(), Answer.Servers.class)
                             .servers()) {
                 ports.add(server.peerAddress());

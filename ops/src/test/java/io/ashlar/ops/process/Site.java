@@ -1,7 +1,6 @@
 package io.ashlar.ops.process;
 
 import io.ashlar.metadata.model.replication.ReplicationRow;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.replication.ReplicationGroups;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +47,7 @@ final class Site implements AutoCloseable {
     }
 
     ReplicationRow await(String what, Predicate<ReplicationRow> wanted) {
-        ReplicationGroups groups = new ReplicationGroups(MetadataRequests.over(cluster.metadata()));
+        ReplicationGroups groups = new ReplicationGroups(cluster.metadata());
         return Await.until(
                         what,
                         LIMIT,

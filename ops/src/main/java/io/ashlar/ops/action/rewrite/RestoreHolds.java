@@ -4,7 +4,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.StoreReference;
@@ -63,8 +62,7 @@ public final class RestoreHolds {
     /** Returns the restores that have not ended. */
     public static List<RewriteRow> recorded(MetadataClient metadata) {
         Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
-        return  metadata.ask(all, Answer.Rewrites.class).rows()
-                .stream()
+        return metadata.ask(all, Answer.Rewrites.class).rows().stream()
                 .filter(row -> row.source().kind() == RewriteSource.Kind.RESTORE)
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.server;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -21,7 +22,6 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.volume.BlockedCopies;
 import io.ashlar.ops.action.volume.VolumeLookup;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.cluster.Wait;
 import java.util.List;
 import java.util.Objects;
@@ -33,9 +33,9 @@ import java.util.stream.IntStream;
 /** Moves a volume's mirrors to other devices, drains devices, and waits for either to finish. */
 public final class MirrorMoves {
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
 
-    public MirrorMoves(MetadataRequests metadata) {
+    public MirrorMoves(MetadataClient metadata) {
         this.metadata = metadata;
     }
 

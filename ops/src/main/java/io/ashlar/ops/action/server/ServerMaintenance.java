@@ -8,7 +8,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.ProblemKind;
@@ -139,7 +138,7 @@ public final class ServerMaintenance {
             return List.of();
         }
         Polling reconnect = new Polling();
-        Answer.ServerPaths paths =  paths();
+        Answer.ServerPaths paths = paths();
         while (paths.connecting()
                 && !polling.exceeds(timeout)
                 && !reconnect.exceeds(RECONNECT_TIMEOUT)) {
@@ -157,7 +156,10 @@ public final class ServerMaintenance {
                 .toList();
     }
 
-private Answer.ServerPaths paths() { return Answers.retryWhileUnavailable(() -> metadata.ask(new Query.ShowServerPaths(server), Answer.ServerPaths.class)); }
+    private Answer.ServerPaths paths() {
+        return Answers.retryWhileUnavailable(
+                () -> metadata.ask(new Query.ShowServerPaths(server), Answer.ServerPaths.class));
+    }
 
     /**
      * Refuses to stop a machine whose metadata peer is needed for the quorum. A machine can have

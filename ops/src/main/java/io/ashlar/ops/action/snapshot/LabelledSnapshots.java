@@ -7,9 +7,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.FoundSnapshot;
-import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +38,10 @@ public final class LabelledSnapshots {
         return all;
     }
 
-    /** Lists a volume's snapshots, oldest first.  */
+    /** Lists a volume's snapshots, oldest first. */
     public List<FoundSnapshot> ofVolume(String volume) {
         var _ = metadata.volumeOrRetained(volume); // throws if there is no such volume
-return find(volume + "@", 0);
+        return find(volume + "@", 0);
     }
 
     public FoundSnapshot get(SnapshotName name) {

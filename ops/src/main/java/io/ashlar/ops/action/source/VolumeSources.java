@@ -7,7 +7,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteSource;
@@ -61,8 +60,7 @@ public final class VolumeSources {
     }
 
     private static List<SourceStatus> ask(MetadataClient metadata, Optional<VolumeId> volume) {
-        return 
-                        metadata.ask(new Query.ListSources(volume), Answer.Sources.class).sources();
+        return metadata.ask(new Query.ListSources(volume), Answer.Sources.class).sources();
     }
 
     /**

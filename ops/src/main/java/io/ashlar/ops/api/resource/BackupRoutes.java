@@ -11,7 +11,6 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -37,7 +36,6 @@ import io.ashlar.ops.report.BackupListReport;
 import io.ashlar.ops.report.BackupsReport;
 import io.ashlar.ops.report.TextForm;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,14 +77,10 @@ final class BackupRoutes {
             @JsonPropertyDescription("Whether the owner still sends heartbeats.") boolean active) {
 
         static List<BackupHold> on(String backup, List<Hold> holds) {
-            return holds.stream()
+            return BackupLists.rows(holds).stream()
                     .filter(hold -> hold.backup().equals(backup))
                     .map(hold ->
-                            new BackupHold(
-                                    hold.id().toString(),
-                                    hold.owner(),
-                                    hold.since().truncatedTo(ChronoUnit.SECONDS).toString(),
-                                    hold.active()))
+                            new BackupHold(hold.id(), hold.owner(), hold.since(), hold.active()))
                     .toList();
         }
     }
@@ -403,12 +397,9 @@ final class BackupRoutes {
             return;
         }
         List<String> stores =
-                
-                                call.unfiltered()
-                                        .ask(
-                                                new Query.ListProtectedStores(name.volume()),
-                                                Answer.Stores.class)
-                                        .locations();
+                call.unfiltered()
+                        .ask(new Query.ListProtectedStores(name.volume()), Answer.Stores.class)
+                        .locations();
         if (stores.contains(store(call).location())) {
             throw new StorageException(
                     ErrorCode.DENIED,

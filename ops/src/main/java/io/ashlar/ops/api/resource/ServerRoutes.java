@@ -5,8 +5,6 @@ import static io.ashlar.ops.api.route.Access.READ_CLUSTER;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.Period;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -160,9 +158,7 @@ final class ServerRoutes {
         return all(call).stream()
                 .filter(server -> server.name().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.NOT_FOUND, "there is no server '" + name + "'"));
+                .orElseThrow(() -> call.notFound("server"));
     }
 
     private static ServerRetirement retirement(Call call) {

@@ -6,7 +6,6 @@ import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.report.SnapshotsReport;
 import io.ashlar.ops.report.TextForm;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -26,12 +25,7 @@ record Snapshot(
         implements Located {
     static Snapshot of(FoundSnapshot found) {
         return of(
-                SnapshotsReport.of(
-                                Map.of(found.row().volume(), found.volume()),
-                                List.of(found.row()),
-                                Instant.now())
-                        .snapshots()
-                        .getFirst(),
+                SnapshotsReport.Snapshot.of(found.volume(), found.row(), Instant.now()),
                 found.labels());
     }
 

@@ -15,7 +15,6 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
-import io.ashlar.ops.cluster.Answers;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -70,7 +69,8 @@ final class VolumeSearch {
 
     Page<Volume> page(String prefix, Optional<VolumeState> state) {
         boolean byName = sort.equals("name");
-        Answers.volumePages(call.cluster())
+        call.cluster()
+                .volumePages()
                 .each(
                         state.isPresent() || sort.equals("health"),
                         new VolumeSelection(prefix, state, byName ? paging.after() : "", 0),

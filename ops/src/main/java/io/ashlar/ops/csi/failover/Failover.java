@@ -1,9 +1,9 @@
 package io.ashlar.ops.csi.failover;
 
+import io.ashlar.metadata.api.MetadataClient;
 import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.Events;
 import io.ashlar.ops.csi.kubernetes.Kind;
@@ -50,11 +50,11 @@ public final class Failover {
     private final Map<NodeLeases.Lease, Long> examinedAt = new HashMap<>();
 
     /** No pod moves if more than one node, and more than {@code maxLostPercent}, vanish at once. */
-    public Failover(MetadataRequests metadata, ShareStore shares, int maxLostPercent) {
+    public Failover(MetadataClient metadata, ShareStore shares, int maxLostPercent) {
         this(metadata, shares, maxLostPercent, Thread::startVirtualThread);
     }
 
-    Failover(MetadataRequests metadata, ShareStore shares, int maxLostPercent, Executor plans) {
+    Failover(MetadataClient metadata, ShareStore shares, int maxLostPercent, Executor plans) {
         this.plans = plans;
         this.api = shares.api();
         this.reader = new WorkloadReader(api, shares.namespace());

@@ -1,11 +1,11 @@
 package io.ashlar.ops.csi.share;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.json.Json;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.kubernetes.Api;
 import io.ashlar.ops.csi.kubernetes.Events;
 import io.ashlar.ops.csi.kubernetes.Kind;
@@ -32,13 +32,13 @@ final class ServerHealth {
 
     private record Outage(Instant since, Optional<String> warning) {}
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final ShareStore store;
     private final Api api;
     private final InstantSource clock;
     private final Map<String, Outage> outages = new HashMap<>();
 
-    ServerHealth(MetadataRequests metadata, ShareStore store, InstantSource clock) {
+    ServerHealth(MetadataClient metadata, ShareStore store, InstantSource clock) {
         this.metadata = metadata;
         this.store = store;
         this.api = store.api();
