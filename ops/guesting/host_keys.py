@@ -1,4 +1,4 @@
-"""Hosts with keys follow use/nvme-keys.md, on a cluster with the security of 'ashlar init'."""
+"""Hosts with keys follow install/nvme-security.md, with the security of 'ashlar init'."""
 
 import base64
 import contextlib
@@ -22,7 +22,7 @@ from shared_root import background
 from stage import Stage
 from systemd_host import LOOPBACK_GATEWAY, VERSION, Machine, booted, page_blocks
 
-PAGE = parts.OPS / "docs" / "use/nvme-keys.md"
+PAGE = parts.OPS / "docs" / "install/nvme-security.md"
 KEY_FILE = "/etc/ashlar-nvme.key"
 POLL_SECONDS = 5
 

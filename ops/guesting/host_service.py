@@ -207,7 +207,7 @@ STEPS: dict[str, Callable[[Trial], None]] = {step.__name__: step for step in (
 
 @scenario(*SHARED_CLUSTER, sabotage=("the service keeps the default timeout", "writer has failed"))
 def host_outage(stage: Stage) -> None:
-    """a guest with systemd follows use/nvme-hosts.md and writes to a volume in /etc/fstab while all
+    """a guest with systemd follows use/nvme.md and writes to a volume in /etc/fstab while all
     servers are down for longer than the kernel's default timeout, which is shortened"""
     # A busy machine must not end a path. The connections of a killed server close at once.
     settings = ["reconnect-delay=1", "keep-alive-tmo=600"]

@@ -1,4 +1,4 @@
-"""An NVMe host that runs Debian with systemd, set up by the commands in use/nvme-hosts.md."""
+"""An NVMe host that runs Debian with systemd, set up by the commands in use/nvme.md."""
 
 import contextlib
 import pathlib
@@ -16,7 +16,7 @@ from guest import BOOT_SECONDS, Guest
 from nvme_host import HOST_NQN, LIMIT, Host, bridge_address
 from stage import Stage
 
-PAGE = parts.OPS / "docs" / "use/nvme-hosts.md"
+PAGE = parts.OPS / "docs" / "use/nvme.md"
 VERSION = "1.0"
 SHUTDOWN_SECONDS = 600
 # Where a guest reaches this machine's loopback interface, if the cluster has no bridge.

@@ -32,7 +32,7 @@ done"""
 
 def start_counter(apps: Applications) -> Object:
     run("kubectl", "apply", "-f", "-",
-        stdin=page.manifests(page.MANUAL / "operate/kubernetes-failover.md")[0])
+        stdin=page.example("StorageClass"))
     apps.claim("data", storageClassName=CLASS)
     pod = apps.start_set("counter", "data", VICTIM, COUNTER)
     await_progress(pod)

@@ -35,7 +35,7 @@ def group_snapshots(release: Release) -> None:
             apps.await_running(claim)
             apps.shell(claim, f"echo {claim} >/data/file; sync -f /data")
         run("kubectl", "label", "pvc", *claims, "app=database")
-        group = page.manifests(page.MANUAL / "use/kubernetes-features.md")[0]
+        group = page.example("VolumeGroupSnapshot")
         run("kubectl", "apply", "-f", "-", stdin=group)
         wait("the group and its members are ready", lambda: len(members()) >= len(claims) and field(
             release.api.items("volumegroupsnapshots", "default")[0], "status.readyToUse"))

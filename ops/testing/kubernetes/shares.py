@@ -117,7 +117,7 @@ def has_nfs_client() -> bool:
 def shares(release: Release) -> None:
     with sharing(release) as apps, service_addresses():
         run("kubectl", "apply", "-f", "-",
-            stdin=page.manifests(page.MANUAL / "use/kubernetes-shares.md")[0])
+            stdin=page.example("PersistentVolumeClaim"))
         for node in NODES[:2]:
             apps.start(node, "uploads", node)
         share = Share(release, "uploads")

@@ -180,7 +180,7 @@ def wrong_settings(setup: Setup) -> None:
 
 
 def named_store(setup: Setup) -> None:
-    """Follows protect/stores.md. The runner's own S3 settings are wrong, and must not matter."""
+    """Follows protect/backup.md. The runner's own S3 settings are wrong, and must not matter."""
     cluster, ashlar = setup.cluster, setup.cluster.ashlar
     content = cluster.create("named", 2)
     credentials, kit = cluster.scratch / "s3.env", cluster.scratch / "kit.txt"

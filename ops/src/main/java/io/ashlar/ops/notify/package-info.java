@@ -1,5 +1,5 @@
 /**
- * Tells operators of problems by mail and through webhooks (operate/notifications.md).
+ * Tells operators of problems by mail and through webhooks (operate/operate.md).
  *
  * <p>Every metadata peer runs a {@code Notifier}, so no further daemon is needed. The leader
  * reports the cluster's problems, and a peer without a leader reports that. {@code Announcements}

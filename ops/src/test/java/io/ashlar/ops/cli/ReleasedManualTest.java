@@ -40,9 +40,9 @@ class ReleasedManualTest extends OnFakeSite {
     /** The commands whose output has the fields of a page. Other pages may show any report. */
     private static final Map<String, List<String>> COMMANDS_OF_PAGE =
             Map.of(
-                    "operate/health.md", List.of("volume list"),
-                    "operate/operate.md", List.of("status", "explain", "volume show missing"),
-                    "operate/upgrade.md", List.of("status"));
+                    "operate/health", List.of("volume list"),
+                    "operate/operate", List.of("status", "explain", "volume show missing"),
+                    "operate/upgrade", List.of("status"));
 
     private final Path scratch;
     private final ReleasedManual released;
@@ -54,7 +54,7 @@ class ReleasedManualTest extends OnFakeSite {
 
     @Test
     void commandsKeepTheirArgumentsAndOptions() throws IOException {
-        String reference = Objects.requireNonNull(released.pages().get("reference/options.md"));
+        String reference = Objects.requireNonNull(released.pages().get("reference/options"));
         assertTrue(ShownCommands.countInReference(reference) > 300);
         assertNothingIsLost(new ShownCommands().brokenInReference(reference));
     }

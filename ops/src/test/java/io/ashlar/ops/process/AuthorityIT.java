@@ -57,7 +57,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows install/certificates.md with daemons that run in this JVM. */
+/** Follows install/security.md with daemons that run in this JVM. */
 @Tag("long")
 @Timeout(180)
 class AuthorityIT {

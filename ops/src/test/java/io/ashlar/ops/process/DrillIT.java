@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows protect/restore-drills.md with an encrypted volume, and interrupts drills while they
- * restore.
+ * Follows "Restore drills" in protect/backup-schedules.md with an encrypted volume, and interrupts
+ * drills while they restore.
  */
 @Tag("long")
 @Tag("full")

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows protect/instant-restore.md and use/live-import.md, with TLS, and interrupts their copies.
+ * Follows the instant restore of protect/restore.md and the live import of use/volumes.md, with
+ * TLS, and interrupts their copies.
  */
 @Tag("long")
 class ExternalSourcesIT {

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of install/by-hand.md verbatim on three clean Debian machines: the first block
- * under "The steps" on each machine, and the second block on one.
+ * Runs the commands of "Configure a cluster by hand" in install/install.md verbatim on three clean
+ * Debian machines: the first block under "The steps" on each machine, and the second block on one.
  */
 @Tag("long")
 class PackageIT {
@@ -227,7 +227,8 @@ class PackageIT {
     }
 
     private static List<List<String>> steps() {
-        List<List<String>> steps = ManualPage.blocks("install/by-hand.md", "The steps");
+        List<List<String>> steps =
+                ManualPage.blocks("install/install.md", "Configure a cluster by hand");
         assertEquals(2, steps.size(), steps::toString);
         assertTrue(steps.getFirst().size() <= COMMANDS, steps::toString);
         return steps;

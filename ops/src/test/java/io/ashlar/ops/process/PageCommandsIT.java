@@ -112,7 +112,7 @@ class PageCommandsIT {
                     all ->
                             all.stream().filter(row -> row.state() == ServerState.EXPIRED).count()
                                     == 2);
-            run(scratch, metadata, block("operate/operate.md", "server remove", Map.of()));
+            run(scratch, metadata, block("operate/machines.md", "server remove", Map.of()));
             run(scratch, metadata, "ashlar server remove s1");
             assertTrue(
                     servers(group).stream().noneMatch(row -> row.id().name().matches("s\\d")),
@@ -198,7 +198,7 @@ class PageCommandsIT {
 
     private static String followUndeletePage(LocalCluster cluster, String words)
             throws IOException {
-        return block("protect/undelete.md", words, Map.of())
+        return block("use/volumes.md", words, Map.of())
                 .lines()
                 .map(line -> cluster.ashlar(line.substring("ashlar ".length()).split(" ", -1)))
                 .collect(Collectors.joining());

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * The manual of the latest release, as git has it.
  *
- * @param pages the text of each page for users, by its path in the manual
+ * @param pages the text of each page for users, by its path without the suffix
  * @param openApi the OpenAPI document
  */
 public record ReleasedManual(SortedMap<String, String> pages, String openApi) {
@@ -36,7 +36,7 @@ public record ReleasedManual(SortedMap<String, String> pages, String openApi) {
             SortedMap<String, String> pages = new TreeMap<>();
             for (Path file : files.toList()) {
                 if (file.toString().endsWith(".md") && !file.startsWith("/internals")) {
-                    pages.put(file.toString().substring(1), Files.readString(file));
+                    pages.put(file.toString().replaceAll("^/|[.]md$", ""), Files.readString(file));
                 }
             }
             return new ReleasedManual(pages, Files.readString(manual.getPath("openapi.json")));

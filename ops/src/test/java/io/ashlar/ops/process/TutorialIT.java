@@ -86,7 +86,7 @@ class TutorialIT {
             exports.append(
                     "export %s=%d%n".formatted(site, HostPort.parse(address.strip()).port() - 1));
         }
-        follow("protect/replication-tutorial.md");
+        follow("protect/replication.md");
     }
 
     private void follow(String name) throws IOException {

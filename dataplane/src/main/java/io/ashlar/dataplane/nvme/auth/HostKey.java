@@ -40,7 +40,7 @@ public record HostKey(TlsKey tls, String secret) {
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.INVALID,
-                                "the keys of NVMe hosts need the cluster's %s in %s: see use/nvme-keys.md"
+                                "the keys of NVMe hosts need the cluster's %s in %s: see install/nvme-security.md#the-sealing-key"
                                         .formatted(
                                                 SealingKey.FILE,
                                                 tlsDirectory
