@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.api.Answer;
@@ -96,7 +98,11 @@ final class Snapshotter {
         List<String> volume = List.of(rng.pick(world.volumes()).name());
         long millis = ++made * HOURLY.seconds() * 1000;
         long tick = world.history().tick();
-        if (submit(new Command.SetSchedule(volume, HOURLY, 0, 200))
+        if (submit(
+                        new Command.SetSchedule(
+                                volume,
+                                ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 200),
+                                0))
                 instanceof Answer.Schedules set) {
             submit(new Command.FireSchedule(set.schedules().getFirst().id(), millis, millis));
             world.metadata()

@@ -14,7 +14,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
-import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeletionSettings;
@@ -35,7 +34,6 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.ReceiverRow;
-import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
@@ -279,15 +277,14 @@ public sealed interface Command {
     record GiveUpSnapshot(VolumeId volume, SnapshotId snapshot, String reason) implements Command {}
 
     /**
-     * Creates a schedule that periodically takes snapshots of the given volumes, all at the same
-     * instant. If these volumes already have a schedule with this period, that schedule is changed
-     * instead. Answered with {@code Schedules}.
+     * Creates a schedule, or changes the one that these volumes have for the same {@linkplain
+     * ScheduleSettings#purpose purpose}. Answered with {@code Schedules} for snapshots, and with
+     * {@code Jobs} for backups.
      *
-     * @param atSeconds the time of day of one run, in seconds after midnight UTC; the other runs
-     *     are whole periods away from it
-     * @param keep the number of snapshots to keep for each volume
+     * @param atMillis the caller's clock, in ms since 1970, from which a new backup schedule's age
+     *     counts
      */
-    record SetSchedule(List<String> volumes, Period every, long atSeconds, int keep)
+    record SetSchedule(List<String> volumes, ScheduleSettings settings, long atMillis)
             implements Command {
 
         /** Copies the list. */
@@ -318,29 +315,6 @@ public sealed interface Command {
      *     snapshot is deleted because the schedule has enough newer ones
      */
     record ExpireSnapshot(VolumeId volume, SnapshotId snapshot, String device) implements Command {}
-
-    /**
-     * Creates a backup job. If these volumes already have a job for the same backup store, that job
-     * is changed instead. Answered with {@code Jobs}.
-     *
-     * @param atMillis the caller's clock, in ms since 1970
-     */
-    record SetJob(List<String> volumes, Recurrence recurrence, BackupTask task, long atMillis)
-            implements Command {
-        /** Copies the list. */
-        public SetJob {
-            volumes = List.copyOf(volumes);
-        }
-
-        /**
-         * Returns the command for this schedule with restore drills at this interval, or without.
-         */
-        public Command withDrills(Optional<Period> every) {
-            return every.<Command>map(period ->
-                            new SetDrilledJob(volumes, recurrence, task, atMillis, period))
-                    .orElse(this);
-        }
-    }
 
     /**
      * Removes a backup job and its temporary snapshots, even during a run. Succeeds if the job does
@@ -926,28 +900,6 @@ public sealed interface Command {
     }
 
     /**
-     * Like {@link SetJob}, for a backup schedule with periodic restore drills. A plain {@code
-     * SetJob} turns them off.
-     */
-    record SetDrilledJob(
-            List<String> volumes,
-            Recurrence recurrence,
-            BackupTask task,
-            long atMillis,
-            Period drillEvery)
-            implements Command {
-        /** Copies the list. */
-        public SetDrilledJob {
-            volumes = List.copyOf(volumes);
-        }
-
-        /** Returns the settings of the backups. */
-        public SetJob job() {
-            return new SetJob(volumes, recurrence, task, atMillis);
-        }
-    }
-
-    /**
      * Requests a restore drill of a backup schedule, which need not have periodic ones.
      *
      * @param epoch the drills' epoch as the caller last read it, or 0 if there was none. A drill
@@ -1002,35 +954,6 @@ public sealed interface Command {
 
     /** Removes a selector. Snapshots and backups stay. Succeeds if it does not exist. */
     record RemoveSelector(long id) implements Command {}
-
-    /** Like {@link SetSchedule} or {@link SetJob}, for a schedule with a time zone or a weekday. */
-    record SetCalendarSchedule(List<String> volumes, ScheduleSettings settings, long atMillis)
-            implements Command {
-        /** Copies the list. */
-        public SetCalendarSchedule {
-            volumes = List.copyOf(volumes);
-        }
-
-        /** Returns the same command without the calendar. */
-        public Command inUtc() {
-            return setSchedule(volumes, settings.with(Optional.empty()), atMillis);
-        }
-    }
-
-    /** Returns the oldest kind of command that sets a schedule with these settings. */
-    static Command setSchedule(List<String> volumes, ScheduleSettings settings, long atMillis) {
-        if (settings.calendar().isPresent()) {
-            return new SetCalendarSchedule(volumes, settings, atMillis);
-        }
-        Recurrence times = settings.recurrence();
-        return settings.backup()
-                .map(task ->
-                        new SetJob(volumes, times, task, atMillis)
-                                .withDrills(settings.drillEvery()))
-                .orElseGet(() ->
-                        new SetSchedule(
-                                volumes, times.every(), times.atSeconds(), settings.keep()));
-    }
 
     /** Registers a backup store, or replaces the settings of one with the same location and key. */
     record SetStore(StoreRow row) implements Command {}

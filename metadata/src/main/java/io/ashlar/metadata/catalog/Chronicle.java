@@ -191,13 +191,13 @@ public final class Chronicle {
             case Event.StoreRemoved e -> store(e.name(), "removed");
             case Event.SelectorRemoved e -> SelectorClusterEvents.removed(tables, e, atMillis);
             case Event.SelectorsApplied e -> SelectorClusterEvents.applied(tables, e, atMillis);
-            case Event.JobSet e -> JobClusterEvents.watch(tables, e.job().id(), atMillis);
-            case Event.CalendarJobSet e -> JobClusterEvents.watch(tables, e.job().id(), atMillis);
+            case Event.ScheduleSet e -> JobClusterEvents.watch(tables, e.schedule().id(), atMillis);
+
             case Event.JobRemoved e -> JobClusterEvents.watch(tables, e.job(), atMillis);
             case Event.JobNotStarted e -> JobClusterEvents.watch(tables, e.job(), atMillis);
             case Event.JobEnded e -> JobClusterEvents.watch(tables, e.job(), atMillis);
             case Event.RunnerRemoved e -> runnerRemoved(e);
-            case Event.DrilledJobSet e -> JobClusterEvents.watch(tables, e.job().id(), atMillis);
+
             case Event.DrillEnded e ->
                     DrillClusterEvents.watch(tables, DrillRule.running(tables, e.run()), atMillis);
             case Event.DrillRequested _,
@@ -243,7 +243,7 @@ public final class Chronicle {
             case Event.SnapshotsPlanned _ -> NOTHING;
             case Event.SnapshotTaken _ -> NOTHING;
             case Event.SnapshotAdvanced _ -> NOTHING;
-            case Event.ScheduleSet _, Event.CalendarScheduleSet _ -> NOTHING;
+
             case Event.ScheduleRemoved _ -> NOTHING;
             case Event.ScheduleFired _ -> NOTHING;
             case Event.CreatedFromSource e -> watch(e.creation());

@@ -28,7 +28,7 @@ final class IndexedTables extends DeclaredTables {
                     indexes.volume(before, after);
                     schedules.volume(before, after);
                 });
-        watch(Schema.JOBS, schedules::job);
+        watch(Schema.JOBS, schedules::schedule);
         watch(Schema.SCHEDULES, schedules::schedule);
         watch(Schema.SELECTED, schedules::selected);
         watch(Schema.EXTENTS, indexes::extent);

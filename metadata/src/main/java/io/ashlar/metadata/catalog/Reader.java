@@ -152,8 +152,7 @@ public final class Reader {
             case Query.ListProtectedStores q ->
                     new Answer.Stores(ProtectionRule.stores(tables, q.volume()));
             case Query.ListAppliedSchedules q ->
-                    new Answer.AppliedSchedules(
-                            List.copyOf(VolumeSchedules.applied(tables, q.volume()).values()));
+                    new Answer.AppliedSchedules(VolumeSchedules.applied(tables, q.volume()));
             case Query.ListDrills q -> DrillLists.answer(tables, q);
             case Query.NextDrill q -> DrillLists.answer(tables, q, group.clockMillis());
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);

@@ -1,12 +1,13 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.Schedule;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSchedule;
@@ -23,14 +24,16 @@ import java.util.stream.Stream;
  */
 final class ScheduleIndex {
 
-    /** What the indexes need of a snapshot schedule or a backup schedule. */
-    private record Indexed(long id, List<VolumeId> volumes, int keep, boolean failing) {
-        static Indexed of(JobRow row) {
-            return new Indexed(row.id(), row.volumes(), 0, !row.state().failure().isEmpty());
-        }
-
-        static Indexed of(ScheduleRow row) {
-            return new Indexed(row.id(), row.volumes(), row.keep(), !row.failure().isEmpty());
+    /** What the indexes need of a schedule. */
+    private record Indexed(
+            long id, String counter, List<VolumeId> volumes, int keep, boolean failing) {
+        static Indexed of(Schedule row) {
+            return new Indexed(
+                    row.id(),
+                    row instanceof JobRow ? ScheduleCounts.JOBS : ScheduleCounts.SNAPSHOT_SCHEDULES,
+                    row.volumes(),
+                    row.settings().keep(),
+                    !row.failure().isEmpty());
         }
     }
 
@@ -42,9 +45,8 @@ final class ScheduleIndex {
 
     /** Fills the empty indexes. */
     void build() {
-        tables.jobs().scan((_, row) -> add(ScheduleCounts.JOBS, Indexed.of(row)));
-        tables.schedules()
-                .scan((_, row) -> add(ScheduleCounts.SNAPSHOT_SCHEDULES, Indexed.of(row)));
+        tables.jobs().scan((_, row) -> add(Indexed.of(row)));
+        tables.schedules().scan((_, row) -> add(Indexed.of(row)));
         tables.table(Schema.SELECTED).scan((_, row) -> count(row, 1));
     }
 
@@ -54,12 +56,8 @@ final class ScheduleIndex {
                 .ifPresent(row -> SelectorQueue.add(tables, row.id()));
     }
 
-    void job(Optional<JobRow> before, Optional<JobRow> after) {
-        changed(ScheduleCounts.JOBS, before.map(Indexed::of), after.map(Indexed::of));
-    }
-
-    void schedule(Optional<ScheduleRow> before, Optional<ScheduleRow> after) {
-        changed(ScheduleCounts.SNAPSHOT_SCHEDULES, before.map(Indexed::of), after.map(Indexed::of));
+    void schedule(Optional<? extends Schedule> before, Optional<? extends Schedule> after) {
+        changed(before.map(Indexed::of), after.map(Indexed::of));
     }
 
     void selected(Optional<SelectedVolume> before, Optional<SelectedVolume> after) {
@@ -67,7 +65,7 @@ final class ScheduleIndex {
         after.ifPresent(row -> count(row, 1));
     }
 
-    private void changed(String counter, Optional<Indexed> before, Optional<Indexed> after) {
+    private void changed(Optional<Indexed> before, Optional<Indexed> after) {
         if (before.equals(after)) {
             return;
         }
@@ -75,24 +73,24 @@ final class ScheduleIndex {
         after.filter(Indexed::failing).ifPresent(row -> countFailure(row, 1));
         if (!before.map(Indexed::volumes).equals(after.map(Indexed::volumes))
                 || !before.map(Indexed::keep).equals(after.map(Indexed::keep))) {
-            before.ifPresent(row -> remove(counter, row));
-            after.ifPresent(row -> add(counter, row));
+            before.ifPresent(row -> remove(row));
+            after.ifPresent(row -> add(row));
             Stream.concat(before.stream(), after.stream())
                     .flatMap(row -> row.volumes().stream())
                     .forEach(volume -> SelectorQueue.add(tables, volume));
         }
     }
 
-    private void add(String counter, Indexed row) {
-        ScheduleCounts.add(tables, counter, 1);
+    private void add(Indexed row) {
+        ScheduleCounts.add(tables, row.counter(), 1);
         for (VolumeId volume : row.volumes()) {
             tables.table(Schema.VOLUME_SCHEDULES)
                     .put(new VolumeSchedule(volume, row.id()), row.id());
         }
     }
 
-    private void remove(String counter, Indexed row) {
-        ScheduleCounts.add(tables, counter, -1);
+    private void remove(Indexed row) {
+        ScheduleCounts.add(tables, row.counter(), -1);
         for (VolumeId volume : row.volumes()) {
             tables.table(Schema.VOLUME_SCHEDULES).remove(new VolumeSchedule(volume, row.id()));
         }
@@ -123,11 +121,8 @@ final class ScheduleIndex {
     }
 
     private boolean isFailing(long schedule) {
-        return tables.jobs()
-                .get(schedule)
-                .map(Indexed::of)
-                .or(() -> tables.schedules().get(schedule).map(Indexed::of))
-                .filter(Indexed::failing)
+        return VolumeSchedules.find(tables, schedule)
+                .filter(row -> !row.failure().isEmpty())
                 .isPresent();
     }
 }

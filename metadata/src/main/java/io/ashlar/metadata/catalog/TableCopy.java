@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.Schedule;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -22,7 +24,6 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -223,8 +224,7 @@ public final class TableCopy {
         tables.table(Schema.CALENDARS)
                 .scan((id, _) ->
                         check(
-                                tables.jobs().get(id).isPresent()
-                                        || tables.schedules().get(id).isPresent(),
+                                VolumeSchedules.find(tables, id).isPresent(),
                                 () -> "schedule " + id + " has a calendar, but is missing"));
         completeSelectors(tables, next);
         tables.table(Schema.REPLICATIONS).rows().forEach(group -> complete(tables, group));
@@ -250,10 +250,8 @@ public final class TableCopy {
             for (Assignment assignment : row.assignments()) {
                 long id = assignment.schedule();
                 check(
-                        tables.jobs()
-                                .get(id)
-                                .map(JobRow::volumes)
-                                .or(() -> tables.schedules().get(id).map(ScheduleRow::volumes))
+                        VolumeSchedules.find(tables, id)
+                                .map(Schedule::volumes)
                                 .map(List.of(row.volume())::equals)
                                 .orElse(id < next.nextVolume()),
                         () -> "schedule " + id + " does not belong to volume " + row.volume());

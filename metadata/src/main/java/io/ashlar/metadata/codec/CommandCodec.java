@@ -1,11 +1,10 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.config.Period;
+import io.ashlar.metadata.proto.internal.CalendarMessages;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DeviceGeneration;
-import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
@@ -39,8 +38,9 @@ public final class CommandCodec {
         Requests.Command.Builder p = Requests.Command.newBuilder();
         switch (command) {
             case Command.CreateVolume c -> p.setCreateVolume(createVolume(c));
-            case Command.SetSchedule c -> p.setSetSchedule(schedule(c));
-            case Command.SetJob c -> p.setSetJob(job(c));
+            case Command.SetSchedule c ->
+                    p.setSetCalendarSchedule(
+                            RecordMapper.encode(c, CalendarMessages.SetCalendarSchedule.class));
             case Command.RegisterServer c -> p.setRegisterServer(register(c));
             case Command.RecordFlushes c ->
                     p.getRecordFlushesBuilder()
@@ -66,8 +66,11 @@ public final class CommandCodec {
     static Command decode(Requests.Command p) {
         return switch (p.getKindCase()) {
             case CREATE_VOLUME -> createVolume(p.getCreateVolume());
-            case SET_SCHEDULE -> schedule(p.getSetSchedule());
-            case SET_JOB -> job(p.getSetJob());
+            case SET_CALENDAR_SCHEDULE ->
+                    RecordMapper.decode(p.getSetCalendarSchedule(), Command.SetSchedule.class);
+            case SET_SCHEDULE -> ScheduleCodec.decode(p.getSetSchedule());
+            case SET_JOB -> ScheduleCodec.decode(p.getSetJob());
+            case SET_DRILLED_JOB -> ScheduleCodec.decode(p.getSetDrilledJob());
             case REGISTER_SERVER -> register(p.getRegisterServer());
             case RECORD_FLUSHES ->
                     new Command.RecordFlushes(
@@ -166,40 +169,5 @@ public final class CommandCodec {
         Requests.ChangeMembers.Builder p = Requests.ChangeMembers.newBuilder();
         c.changes().forEach(change -> p.addChanges(MemberCodec.encode(change)));
         return p.build();
-    }
-
-    private static Requests.SetSchedule schedule(Command.SetSchedule c) {
-        return Requests.SetSchedule.newBuilder()
-                .addAllVolumes(c.volumes())
-                .setEverySeconds(c.every().seconds())
-                .setAtSeconds(c.atSeconds())
-                .setKeep(c.keep())
-                .build();
-    }
-
-    private static Command schedule(Requests.SetSchedule p) {
-        return new Command.SetSchedule(
-                p.getVolumesList(), new Period(p.getEverySeconds()), p.getAtSeconds(), p.getKeep());
-    }
-
-    private static Requests.SetJob job(Command.SetJob c) {
-        return Requests.SetJob.newBuilder()
-                .addAllVolumes(c.volumes())
-                .setEverySeconds(c.recurrence().every().seconds())
-                .setAtSeconds(c.recurrence().atSeconds())
-                .setAtMillis(c.atMillis())
-                .setBackup(JobCodec.encode(c.task()))
-                .build();
-    }
-
-    private static Command job(Requests.SetJob p) {
-        if (!p.hasBackup()) {
-            throw Parsing.unknownKind("job");
-        }
-        return new Command.SetJob(
-                p.getVolumesList(),
-                new Recurrence(new Period(p.getEverySeconds()), p.getAtSeconds()),
-                JobCodec.decode(p.getBackup()),
-                p.getAtMillis());
     }
 }

@@ -68,6 +68,7 @@ public final class EventCodec {
         Events.Event.Builder p = Events.Event.newBuilder();
         switch (event) {
             case Event.ServerRegistered e -> p.setServerRegistered(registered(e));
+            case Event.ScheduleSet e -> ScheduleCodec.encode(e, p);
             case Event.ServerExpired e ->
                     p.getServerExpiredBuilder().setServer(e.server().name()).setNonce(e.nonce());
             case Event.VolumeCreated e -> p.setVolumeCreated(created(e));
@@ -111,6 +112,11 @@ public final class EventCodec {
     static Event decode(Events.Event p) {
         return switch (p.getKindCase()) {
             case SERVER_REGISTERED -> registered(p.getServerRegistered());
+            case SCHEDULE_SET -> ScheduleCodec.decode(p.getScheduleSet());
+            case CALENDAR_SCHEDULE_SET -> ScheduleCodec.decode(p.getCalendarScheduleSet());
+            case JOB_SET -> ScheduleCodec.decode(p.getJobSet());
+            case DRILLED_JOB_SET -> ScheduleCodec.decode(p.getDrilledJobSet());
+            case CALENDAR_JOB_SET -> ScheduleCodec.decode(p.getCalendarJobSet());
             case SERVER_EXPIRED ->
                     new Event.ServerExpired(
                             new ServerId(p.getServerExpired().getServer()),

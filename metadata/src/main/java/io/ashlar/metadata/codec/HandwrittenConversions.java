@@ -2,10 +2,11 @@ package io.ashlar.metadata.codec;
 
 import io.ashlar.metadata.proto.internal.ProblemMessages;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.proto.internal.ReplicationRows;
+import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
@@ -161,21 +162,24 @@ final class HandwrittenConversions {
                     Conversion.of(
                             ScheduleRow.class,
                             Rows.ScheduleRow.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
+                            ScheduleCodec::encode,
+                            ScheduleCodec::decode));
         }
-        if (type == BackupTask.class) {
+        if (type == MemberSchedule.class) {
             return Optional.of(
                     Conversion.of(
-                            BackupTask.class,
-                            Rows.BackupTask.class,
-                            JobCodec::encode,
-                            JobCodec::decode));
+                            MemberSchedule.class,
+                            ReplicationRows.MemberSchedule.class,
+                            ScheduleCodec::encode,
+                            ScheduleCodec::decode));
         }
         if (type == JobRow.class) {
             return Optional.of(
                     Conversion.of(
-                            JobRow.class, Rows.JobRow.class, JobCodec::encode, JobCodec::decode));
+                            JobRow.class,
+                            Rows.JobRow.class,
+                            ScheduleCodec::encode,
+                            ScheduleCodec::decode));
         }
         return Optional.empty();
     }

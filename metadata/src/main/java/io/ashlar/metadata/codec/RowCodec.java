@@ -1,6 +1,5 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
@@ -24,7 +23,6 @@ import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotGroup;
@@ -235,31 +233,6 @@ public final class RowCodec {
             p.setPublications(encode(row.publications()));
         }
         return p.setSchedule(row.schedule()).build();
-    }
-
-    /** Converts to protobuf. */
-    public static Rows.ScheduleRow encode(ScheduleRow row) {
-        return Rows.ScheduleRow.newBuilder()
-                .setId(row.id())
-                .addAllVolumes(row.volumes().stream().map(VolumeId::value).toList())
-                .setEverySeconds(row.every().seconds())
-                .setAtSeconds(row.atSeconds())
-                .setKeep(row.keep())
-                .setLastMillis(row.lastMillis())
-                .setFailure(row.failure())
-                .build();
-    }
-
-    /** Converts from protobuf. */
-    public static ScheduleRow decode(Rows.ScheduleRow p) {
-        return new ScheduleRow(
-                p.getId(),
-                p.getVolumesList().stream().map(VolumeId::new).toList(),
-                new Period(p.getEverySeconds()),
-                p.getAtSeconds(),
-                p.getKeep(),
-                p.getLastMillis(),
-                p.getFailure());
     }
 
     private static Rows.SnapshotGroup encode(SnapshotGroup group) {

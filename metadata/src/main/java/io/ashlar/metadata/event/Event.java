@@ -1,5 +1,6 @@
 package io.ashlar.metadata.event;
 
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.Period;
@@ -31,7 +32,6 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.metadata.model.IdentityRow;
 import io.ashlar.metadata.model.InSyncMirror;
-import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JoinTokenRow;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Lease;
@@ -47,8 +47,6 @@ import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.ScheduleCalendar;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;
@@ -304,12 +302,14 @@ public sealed interface Event {
     record SnapshotDeleted(VolumeId volume, SnapshotId snapshot) implements Event {}
 
     /**
-     * A snapshot schedule was created or changed.
+     * A schedule was created or changed. An existing backup schedule keeps the state of its runs.
      *
      * @param expected for a new schedule, the required value of the id counters
-     * @param schedule the new row; its volumes must not be deleted
+     * @param schedule the new row, with all its settings. Its volumes must not be deleted, and must
+     *     not have a schedule of their own for the same purpose
+     * @param atMillis the time from which new periodic drills count
      */
-    record ScheduleSet(Counters expected, ScheduleRow schedule) implements Event {
+    record ScheduleSet(Counters expected, Schedule schedule, long atMillis) implements Event {
 
         @Override
         public Optional<Counters> numberedFrom() {
@@ -354,20 +354,6 @@ public sealed interface Event {
      *     was deleted because the schedule had too many
      */
     record SnapshotExpired(VolumeId volume, SnapshotId snapshot, String device) implements Event {}
-
-    /**
-     * A backup job was created or changed. An existing job keeps the state of its runs.
-     *
-     * @param expected for a new job, the required value of the id counters
-     * @param job the new row; its volumes must not be deleted, and must not have another job for
-     *     the same backup store
-     */
-    record JobSet(Counters expected, JobRow job) implements Event {
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
 
     /** A job was removed, with its snapshots. Precondition: it exists. */
     record JobRemoved(long job) implements Event {}
@@ -770,15 +756,6 @@ public sealed interface Event {
         }
     }
 
-    /** Like {@link JobSet}, for a job with periodic restore drills. */
-    record DrilledJobSet(Counters expected, JobRow job, Period drillEvery, long atMillis)
-            implements Event {
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
-
     /** A drill was requested. Precondition: the job exists, and its drills are in {@code epoch}. */
     record DrillRequested(long job, long epoch, long atMillis) implements Event {}
 
@@ -835,29 +812,6 @@ public sealed interface Event {
 
     /** A backup store was registered, or has new settings. */
     record StoreSet(StoreRow row) implements Event {}
-
-    /** Like {@link ScheduleSet}, for a schedule with a calendar. */
-    record CalendarScheduleSet(Counters expected, ScheduleRow schedule, ScheduleCalendar calendar)
-            implements Event {
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
-
-    /** Like {@link JobSet}, for a schedule with a calendar. */
-    record CalendarJobSet(
-            Counters expected,
-            JobRow job,
-            Optional<Period> drillEvery,
-            long atMillis,
-            ScheduleCalendar calendar)
-            implements Event {
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
 
     /** A receiver of notifications was added. */
     record ReceiverAdded(ReceiverRow row) implements Event {}

@@ -25,9 +25,8 @@ final class EventLevels {
     static int of(Event event) {
         return switch (event) {
             case Event.ServerRemoved _, Event.DeviceRemoved _ -> 2;
-            case Event.SnapshotsPlanned _, Event.ScheduleSet _ -> 4;
-            case Event.JobSet _,
-                    Event.RunnerRegistered _,
+            case Event.SnapshotsPlanned _ -> 4;
+            case Event.RunnerRegistered _,
                     Event.FlattenRequested _,
                     Event.VolumeTrimmed _,
                     Event.MirrorsRolledBack _,
@@ -41,8 +40,7 @@ final class EventLevels {
             case Event.NvmeAdvertised _, Event.VolumeRenamed _, Event.VolumeLabelled _ -> 8;
             case Event.RewriteStarted _, Event.SnapshotHeld _ -> 9;
             case Event.CertificatesReported _ -> 10;
-            case Event.DrilledJobSet _,
-                    Event.DrillRequested _,
+            case Event.DrillRequested _,
                     Event.DrillStarted _,
                     Event.SelectorRemoved _,
                     Event.SelectorsApplied _ ->
@@ -63,8 +61,6 @@ final class EventLevels {
                     Event.IdentityAdopted _ ->
                     14;
             case Event.StoreSet _,
-                    Event.CalendarScheduleSet _,
-                    Event.CalendarJobSet _,
                     Event.ReceiverAdded _,
                     Event.ReceiverRemoved _,
                     Event.ReceiverTestRequested _,
@@ -91,8 +87,12 @@ final class EventLevels {
             case Event.TokenCreated e when e.token().role() == Role.REPLICATION -> 13;
             case Event.TokenCreated e -> e.token().storage().isPresent() ? 10 : 8;
             case Event.RewriteUpdated e when e.progress().checkpoint().isPresent() -> 15;
-            case Event.SelectorSet e -> e.settings().calendar().isPresent() ? 15 : 11;
-            case Event.PeerSettingsRecorded e -> e.settings().hasCalendars() ? 15 : 14;
+            case Event.ScheduleSet e -> e.schedule().settings().level();
+            case Event.SelectorSet e -> Math.max(11, e.settings().level());
+            case Event.PeerSettingsRecorded e ->
+                    e.settings().schedules().stream()
+                            .mapToInt(member -> member.settings().level())
+                            .reduce(14, Math::max);
             case Event.DeletionConfigured e -> e.settings().explicit() ? V0_4_0 : 14;
             case Event.Delegated e -> Math.max(8, of(e.change()));
             case Event.Conditional e -> Math.max(12, of(e.change()));

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.model;
 
+import java.util.stream.IntStream;
+
 /**
  * The settings of a backup job. They contain no secret, because the tables can be exported as text.
  *
@@ -17,5 +19,10 @@ public record BackupTask(String store, String keyFile, Keep keep) {
     public record Keep(int last, int hourly, int daily, int weekly, int monthly) {
         /** Keeps every backup. */
         public static final Keep ALL = new Keep(0, 0, 0, 0, 0);
+
+        /** Whether one of the numbers is negative. */
+        public boolean isNegative() {
+            return IntStream.of(last, hourly, daily, weekly, monthly).anyMatch(count -> count < 0);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import java.util.Locale;
 import io.ashlar.common.config.Period;
 import java.time.Duration;
 import java.util.Comparator;
@@ -8,7 +9,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The settings of a snapshot schedule or a backup schedule, without its volumes.
+ * The settings of a schedule, without its volumes: when it runs, what it does, and what it keeps.
+ * Commands, events, rows, selectors and replicas all carry this record whole.
  *
  * @param keep the number of snapshots to keep; 0 in a backup schedule
  * @param backup empty in a snapshot schedule
@@ -21,6 +23,17 @@ public record ScheduleSettings(
         Optional<BackupTask> backup,
         Optional<Period> drillEvery,
         Optional<ScheduleCalendar> calendar) {
+
+    /** The kind of task that a schedule runs. */
+    public enum Kind {
+        SNAPSHOT,
+        BACKUP;
+
+        /** Returns the word for it in commands and messages. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     private static final Duration MAX_PERIOD = Duration.ofDays(366);
 
@@ -44,6 +57,72 @@ public record ScheduleSettings(
     /** Returns a copy with this calendar. */
     public ScheduleSettings with(Optional<ScheduleCalendar> other) {
         return new ScheduleSettings(recurrence, keep, backup, drillEvery, other);
+    }
+
+    /** Returns a copy with this drill period. */
+    public ScheduleSettings withDrills(Optional<Period> every) {
+        return new ScheduleSettings(recurrence, keep, backup, every, calendar);
+    }
+
+    /** Returns the part that a schedule's own row stores. */
+    public ScheduleSettings inRow() {
+        return with(Optional.empty()).withDrills(Optional.empty());
+    }
+
+    public Kind kind() {
+        return backup.isPresent() ? Kind.BACKUP : Kind.SNAPSHOT;
+    }
+
+    /**
+     * Returns the level of an event that stores these settings, which is that of the newest one in
+     * use. A new setting gets the level of the {@link ClusterVersion} that adds it. The others are
+     * frozen.
+     */
+    public int level() {
+        if (calendar.isPresent()) {
+            return 15;
+        }
+        if (drillEvery.isPresent()) {
+            return 11;
+        }
+        return backup.isPresent() ? 7 : 4;
+    }
+
+    /** Returns why these settings are invalid in any cluster, if they are. */
+    public Optional<String> problem() {
+        if (isTooLong(recurrence.every())) {
+            return Optional.of(
+                    "the period of a %s schedule is at most a year, not %s"
+                            .formatted(kind().word(), recurrence.every()));
+        }
+        if (recurrence.atSeconds() < 0
+                || recurrence.atSeconds() >= Duration.ofDays(1).toSeconds()) {
+            return Optional.of(recurrence.atSeconds() + " s after midnight is not a time of day");
+        }
+        if (drillEvery.filter(ScheduleSettings::isTooLong).isPresent()) {
+            return Optional.of(
+                    "the period of restore drills is at most a year, not " + drillEvery.get());
+        }
+        if (backup.isPresent() ? keep != 0 : drillEvery.isPresent()) {
+            return Optional.of("a schedule cannot have settings of both snapshots and backups");
+        }
+        if (backup.isEmpty() && keep < 1) {
+            return Optional.of("keep at least 1 snapshot, not " + keep);
+        }
+        if (backup.filter(task -> task.keep().isNegative()).isPresent()) {
+            return Optional.of("the number of backups to keep cannot be negative");
+        }
+        return calendar.flatMap(local -> local.problem(recurrence.every()));
+    }
+
+    /** Returns the first due time after {@code now}. Times are in ms since 1970. */
+    public long next(long now) {
+        return calendar.orElse(ScheduleCalendar.DEFAULT).next(recurrence, now);
+    }
+
+    /** Whether a due time has passed since {@code last}. */
+    public boolean due(long last, long now) {
+        return calendar.orElse(ScheduleCalendar.DEFAULT).due(recurrence, last, now);
     }
 
     /**

@@ -7,6 +7,7 @@ import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -103,14 +104,23 @@ final class ApiCluster extends CatalogFixture {
     }
 
     static Command schedule(String... volumes) {
-        return new Command.SetSchedule(List.of(volumes), new Period(3600), 0, 2);
+        return new Command.SetSchedule(
+                List.of(volumes),
+                ScheduleSettings.ofSnapshots(new Recurrence(new Period(3600), 0), 2),
+                0);
     }
 
     static Command job(String... volumes) {
-        return new Command.SetJob(
+        return job(Optional.empty(), volumes);
+    }
+
+    static Command job(Optional<Period> drillEvery, String... volumes) {
+        return new Command.SetSchedule(
                 List.of(volumes),
-                new Recurrence(new Period(3600), 0),
-                new BackupTask("/store", "", BackupTask.Keep.ALL),
+                ScheduleSettings.ofBackups(
+                        new Recurrence(new Period(3600), 0),
+                        new BackupTask("/store", "", BackupTask.Keep.ALL),
+                        drillEvery),
                 1);
     }
 

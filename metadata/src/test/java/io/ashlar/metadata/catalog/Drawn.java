@@ -5,6 +5,8 @@ import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
@@ -318,7 +320,9 @@ public final class Drawn {
         Optional<ScheduleRow> schedule = one(tables.schedules().rows());
         if (schedule.isEmpty() || upTo(4) == 0) {
             return new Command.SetSchedule(
-                    List.of(volume, "v" + upTo(NAMES)), new Period(3600), 0, 1 + upTo(3));
+                    List.of(volume, "v" + upTo(NAMES)),
+                    ScheduleSettings.ofSnapshots(new Recurrence(new Period(3600), 0), 1 + upTo(3)),
+                    0);
         }
         return upTo(4) == 0
                 ? new Command.RemoveSchedule(schedule.get().id(), upTo(2) == 0)

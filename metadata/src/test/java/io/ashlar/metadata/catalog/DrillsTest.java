@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
@@ -85,12 +86,13 @@ class DrillsTest extends CatalogFixture {
     }
 
     private Command schedule(Optional<Period> drillEvery) {
-        return new Command.SetJob(
-                        List.of("db"),
+        return new Command.SetSchedule(
+                List.of("db"),
+                ScheduleSettings.ofBackups(
                         new Recurrence(Period.parse("52w"), 0),
                         new BackupTask("/backups", "/key", BackupTask.Keep.ALL),
-                        now)
-                .withDrills(drillEvery);
+                        drillEvery),
+                now);
     }
 
     private void report(int n, long free) {
@@ -274,7 +276,11 @@ class DrillsTest extends CatalogFixture {
                         new Command.RenameVolume(name, "mine", true),
                         new Command.SetLabels(name, Map.of("tier", "gold"), Set.of()),
                         new Command.PublishVolume(name, "host", false, false),
-                        new Command.SetSchedule(List.of(name), Period.parse("1h"), 0, 1),
+                        new Command.SetSchedule(
+                                List.of(name),
+                                ScheduleSettings.ofSnapshots(
+                                        new Recurrence(Period.parse("1h"), 0), 1),
+                                0),
                         Cluster.planSnapshot(UUID.randomUUID(), name, "s", now))) {
             refused(ErrorCode.NOT_FOUND, command);
         }

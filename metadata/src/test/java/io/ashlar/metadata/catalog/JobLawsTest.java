@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.Seeds;
@@ -133,10 +134,12 @@ class JobLawsTest {
     }
 
     private Command set(String volume) {
-        return new Command.SetJob(
+        return new Command.SetSchedule(
                 random.nextBoolean() ? List.of(volume) : List.of(volume, "v" + random.nextInt(4)),
-                new Recurrence(new Period(10 + random.nextInt(20)), 0),
-                new BackupTask("/store-" + random.nextInt(2), "", BackupTask.Keep.ALL),
+                ScheduleSettings.ofBackups(
+                        new Recurrence(new Period(10 + random.nextInt(20)), 0),
+                        new BackupTask("/store-" + random.nextInt(2), "", BackupTask.Keep.ALL),
+                        Optional.empty()),
                 now);
     }
 
@@ -216,7 +219,14 @@ class JobLawsTest {
             assertTrue(owned.add(row.schedule() + "/" + row.volume()), "twice: " + row);
         }
         List<JobRow> jobs = tables.jobs().rows();
-        jobs.forEach(job -> assertTrue(jobs.stream().noneMatch(job::excludes)));
+        jobs.forEach(job ->
+                assertTrue(
+                        jobs.stream()
+                                .noneMatch(other ->
+                                        other.id() != job.id()
+                                                && other.task().store().equals(job.task().store())
+                                                && other.volumes().stream()
+                                                        .anyMatch(job.volumes()::contains))));
         // An import checks the references between jobs, runners, backups and volumes.
         MemoryTables copy = importRows(exportRows(tables));
         assertEquals(jobs, copy.jobs().rows());

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -66,8 +67,11 @@ class JobsTest extends CatalogFixture {
     }
 
     private Command hourly(BackupTask task, String... volumes) {
-        return new Command.SetJob(
-                List.of(volumes), new Recurrence(Period.parse("1h"), 0), task, now);
+        return new Command.SetSchedule(
+                List.of(volumes),
+                ScheduleSettings.ofBackups(
+                        new Recurrence(Period.parse("1h"), 0), task, Optional.empty()),
+                now);
     }
 
     private long schedule(String... volumes) {
@@ -412,8 +416,11 @@ class JobsTest extends CatalogFixture {
         refused(
                 ErrorCode.INVALID,
                 "a year",
-                new Command.SetJob(
-                        List.of("data"), new Recurrence(Period.parse("60w"), 0), TASK, now));
+                new Command.SetSchedule(
+                        List.of("data"),
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(Period.parse("60w"), 0), TASK, Optional.empty()),
+                        now));
         refused(ErrorCode.INVALID, "runner", new Command.RegisterRunner(1, "a b"));
     }
 

@@ -224,8 +224,8 @@ enum LongOperation {
             case Command.RemoveJob _, Command.RemoveRunner _ ->
                     this == SCHEDULED_BACKUP || this == DRILL;
             case Command.EndJob _ -> this == SCHEDULED_BACKUP;
-            case Command.SetJob _ -> this == DRILL; // it turns drills off
-            case Command.SetCalendarSchedule c ->
+            // It turns drills off.
+            case Command.SetSchedule c ->
                     this == DRILL
                             && c.settings().backup().isPresent()
                             && c.settings().drillEvery().isEmpty();

@@ -5,6 +5,7 @@ import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.MirrorId;
@@ -142,7 +143,12 @@ final class PairCluster {
         source = instant ? parent : scheduleSnapshots(db);
         addServer(3);
         other = create(newVolume("other", new VolumePolicy(1, 1)), PairStorage.WORK / 2);
-        accepted(new Command.SetJob(List.of("db"), new Recurrence(HOURLY, 0), TASK, millis));
+        accepted(
+                new Command.SetSchedule(
+                        List.of("db"),
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(HOURLY, 0), TASK, Optional.empty()),
+                        millis));
         job = tables.jobs().rows().getFirst().id();
         accepted(new Command.SetLabels("db", GOLD, Set.of()));
         accepted(snapshotSelector(GOLD, HOURLY));
@@ -214,10 +220,14 @@ final class PairCluster {
 
     /** Takes as many scheduled snapshots as the schedule keeps, and returns the oldest. */
     private SnapshotRow scheduleSnapshots(VolumeId id) {
-        accepted(new Command.SetSchedule(List.of(volume(id).name()), HOURLY, 0, 2));
+        accepted(
+                new Command.SetSchedule(
+                        List.of(volume(id).name()),
+                        ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 2),
+                        0));
         ScheduleRow schedule = tables.schedules().rows().getLast();
         for (long at : List.of(millis - 3_600_000, millis)) {
-            accepted(new Command.FireSchedule(schedule.id(), schedule.moment(at), at));
+            accepted(new Command.FireSchedule(schedule.id(), schedule.recurrence().latest(at), at));
             workers.coordinate(volume(id));
             storage.setContent(id, "written after " + at);
         }

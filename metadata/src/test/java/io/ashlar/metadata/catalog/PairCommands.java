@@ -131,7 +131,10 @@ final class PairCommands {
                 new Command.UndeleteVolume(id, "undeleted"),
                 new Command.PurgeVolume(id, 0, ""),
                 new Command.SetLabels(name, Map.of(VolumeCompression.LABEL, "zstd"), Set.of()),
-                new Command.SetSchedule(List.of(name), PairCluster.HOURLY, 0, 1),
+                new Command.SetSchedule(
+                        List.of(name),
+                        ScheduleSettings.ofSnapshots(new Recurrence(PairCluster.HOURLY, 0), 1),
+                        0),
                 withToken(new Command.RecordRequest(name, "handover")),
                 withToken(new Command.StartOperation(ID, 1, "revert", name, ID)),
                 // These two come from an attempt that was taken over.
@@ -236,14 +239,19 @@ final class PairCommands {
     private void onSchedules() {
         long now = cluster.millis;
         for (ScheduleRow row : cluster.tables.schedules().rows()) {
-            add(new Command.FireSchedule(row.id(), row.moment(now) + 1, now + 1000));
+            add(new Command.FireSchedule(row.id(), row.recurrence().latest(now) + 1, now + 1000));
             BOTH.forEach(snapshots -> add(new Command.RemoveSchedule(row.id(), snapshots)));
         }
         long job = cluster.job;
         long epoch = cluster.tables.jobs().get(job).orElseThrow().state().epoch();
         add(
-                new Command.SetJob(
-                        List.of("db"), new Recurrence(new Period(7200), 0), PairCluster.TASK, now),
+                new Command.SetSchedule(
+                        List.of("db"),
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(new Period(7200), 0),
+                                PairCluster.TASK,
+                                Optional.empty()),
+                        now),
                 new Command.RemoveJob(job),
                 new Command.ProtectJob(job),
                 new Command.RequestJob(job, epoch),
@@ -269,12 +277,13 @@ final class PairCommands {
         DrillRun run = new DrillRun(cluster.job, epoch, PairCluster.RUNNER);
         VolumeId volume = drill.flatMap(DrillRow::volume).map(DrillVolume::id).orElse(cluster.db);
         add(
-                new Command.SetDrilledJob(
+                new Command.SetSchedule(
                         List.of("db"),
-                        new Recurrence(PairCluster.HOURLY, 0),
-                        PairCluster.TASK,
-                        cluster.millis,
-                        new Period(7200)),
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(PairCluster.HOURLY, 0),
+                                PairCluster.TASK,
+                                Optional.of(new Period(7200))),
+                        cluster.millis),
                 new Command.RequestDrill(cluster.job, epoch),
                 new Command.StartDrill(new DrillRun(cluster.job, epoch + 1, PairCluster.RUNNER)),
                 new Command.CreateDrillVolume(run, ID, cluster.db, PairCluster.MIB, List.of(0L)),
@@ -309,9 +318,9 @@ final class PairCommands {
                 new Command.TestReceiver("hook", new UUID(9, 6)),
                 new Command.RecordDelivery("hook", new UUID(9, 6), new Delivery(List.of(), "", 1)),
                 new Command.RemoveReceiver("hook", new UUID(9, 6)),
-                Command.setSchedule(
+                new Command.SetSchedule(
                         List.of("db"), ScheduleSettings.ofSnapshots(weekly, 2).with(calendar), 0),
-                Command.setSchedule(
+                new Command.SetSchedule(
                         List.of("db"),
                         ScheduleSettings.ofBackups(weekly, PairCluster.TASK, Optional.empty())
                                 .with(calendar),

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog;
 import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
@@ -239,12 +240,13 @@ final class PairWorkers {
      */
     boolean startDrill(long bytes) {
         cluster.submit(
-                new Command.SetDrilledJob(
+                new Command.SetSchedule(
                         List.of("db"),
-                        new Recurrence(PairCluster.HOURLY, 0),
-                        PairCluster.TASK,
-                        cluster.millis,
-                        PairCluster.HOURLY));
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(PairCluster.HOURLY, 0),
+                                PairCluster.TASK,
+                                Optional.of(PairCluster.HOURLY)),
+                        cluster.millis));
         long epoch = tables.table(Schema.DRILLS).get(cluster.job).orElseThrow().state().epoch();
         DrillRun run = new DrillRun(cluster.job, epoch + 1, PairCluster.RUNNER);
         return cluster.succeeds(new Command.StartDrill(run))

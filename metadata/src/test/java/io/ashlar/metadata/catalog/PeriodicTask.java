@@ -4,6 +4,8 @@ import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
@@ -104,7 +106,12 @@ enum PeriodicTask {
                 c.submit(new Command.DrainDevice(server(3), device(3), true));
             }
             case SCHEDULES -> {
-                c.submit(new Command.SetSchedule(List.of("db"), PairCluster.HOURLY, 0, 1));
+                c.submit(
+                        new Command.SetSchedule(
+                                List.of("db"),
+                                ScheduleSettings.ofSnapshots(
+                                        new Recurrence(PairCluster.HOURLY, 0), 1),
+                                0));
                 c.millis += Duration.ofHours(1).toMillis();
             }
             case SELECTORS -> c.submit(snapshotSelector(PairCluster.GOLD, new Period(60)));

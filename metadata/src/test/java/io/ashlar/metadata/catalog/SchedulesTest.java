@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
@@ -47,7 +49,10 @@ class SchedulesTest extends CatalogFixture {
     }
 
     private static Command schedule(String volumes, Period every, int keep) {
-        return new Command.SetSchedule(List.of(volumes.split(",")), every, 0, keep);
+        return new Command.SetSchedule(
+                List.of(volumes.split(",")),
+                ScheduleSettings.ofSnapshots(new Recurrence(every, 0), keep),
+                0);
     }
 
     private ScheduleRow scheduled(String volumes, int keep) {
@@ -252,7 +257,12 @@ class SchedulesTest extends CatalogFixture {
         refused(ErrorCode.INVALID, schedule("data,data", HOUR, 1));
         refused(ErrorCode.NOT_FOUND, schedule("none", HOUR, 1));
         refused(ErrorCode.INVALID, schedule("data", Period.parse("54w"), 1));
-        refused(ErrorCode.INVALID, new Command.SetSchedule(List.of("data"), HOUR, 86_400, 1));
+        refused(
+                ErrorCode.INVALID,
+                new Command.SetSchedule(
+                        List.of("data"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(HOUR, 86_400), 1),
+                        0));
         scheduled("data", 200);
         Answer.Rejected tooMany = rejected(schedule("data", Period.parse("1d"), 60));
         assertContains(tooMany.message(), "can keep 48");

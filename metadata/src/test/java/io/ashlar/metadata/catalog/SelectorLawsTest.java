@@ -122,7 +122,8 @@ class SelectorLawsTest {
                         found.put(
                                 row.id(),
                                 ScheduleSettings.ofSnapshots(
-                                        new Recurrence(row.every(), row.atSeconds()), row.keep())));
+                                        new Recurrence(row.every(), row.recurrence().atSeconds()),
+                                        row.keep())));
         return found;
     }
 
@@ -196,8 +197,16 @@ class SelectorLawsTest {
                             one(tables.table(Schema.SELECTORS).rows())
                                     .map(SelectorRow::id)
                                     .orElse(0L));
-            case 7 -> new Command.SetJob(names, recurrence, task, cluster.now);
-            case 8 -> new Command.SetSchedule(names, recurrence.every(), 0, 2);
+            case 7 ->
+                    new Command.SetSchedule(
+                            names,
+                            ScheduleSettings.ofBackups(recurrence, task, Optional.empty()),
+                            cluster.now);
+            case 8 ->
+                    new Command.SetSchedule(
+                            names,
+                            ScheduleSettings.ofSnapshots(new Recurrence(recurrence.every(), 0), 2),
+                            0);
             case 9 -> new Command.RemoveJob(job.map(JobRow::id).orElse(0L));
             case 10 -> new Command.RemoveSchedule(schedule.map(ScheduleRow::id).orElse(0L), false);
             case 11, 12, 13 ->

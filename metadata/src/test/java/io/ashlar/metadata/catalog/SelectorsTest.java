@@ -156,7 +156,10 @@ class SelectorsTest {
         assertEquals(
                 List.of(
                         new JobRow(
-                                before.id(), List.of(db), HOURLY, before.task(), before.state())),
+                                before.id(),
+                                List.of(db),
+                                ScheduleSettings.ofBackups(HOURLY, before.task(), Optional.empty()),
+                                before.state())),
                 jobs(db));
         assertEquals(Optional.of(DAILY.every()), DrillRule.period(tables, before.id()));
 
@@ -333,13 +336,21 @@ class SelectorsTest {
     void aScheduleContinuesWithItsOldSettingsIfTheNewOnesKeepTooManySnapshots() {
         create("db", GOLD);
         set(GOLD, SNAPSHOTS);
-        cluster.accepted(new Command.SetSchedule(List.of("db"), DAILY.every(), 0, 200));
+        cluster.accepted(
+                new Command.SetSchedule(
+                        List.of("db"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(DAILY.every(), 0), 200),
+                        0));
 
         set(GOLD, ScheduleSettings.ofSnapshots(HOURLY, 49));
         assertEquals(2, tables.schedules().rows().getFirst().keep());
         assertOneProblem(ProblemKind.SELECTOR_BLOCKED.id(), "lower a --keep");
 
-        cluster.accepted(new Command.SetSchedule(List.of("db"), DAILY.every(), 0, 199));
+        cluster.accepted(
+                new Command.SetSchedule(
+                        List.of("db"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(DAILY.every(), 0), 199),
+                        0));
         settle();
         assertEquals(49, tables.schedules().rows().getFirst().keep());
         assertEquals(List.of(), problems());
@@ -410,8 +421,7 @@ class SelectorsTest {
                         unlabel("t-db", "tier"),
                         new Command.SetLabels("t-db", Map.of("tier", "none"), Set.of()),
                         ApiCluster.job("t-db"),
-                        ((Command.SetJob) ApiCluster.job("t-db"))
-                                .withDrills(Optional.of(DAILY.every())),
+                        ApiCluster.job(Optional.of(DAILY.every()), "t-db"),
                         new Command.SetSelector(TEAM, SNAPSHOTS),
                         new Command.RemoveSelector(selectors().getFirst().row().id()))) {
             cluster.refused(ErrorCode.DENIED, ApiCluster.as(tenant, command));
@@ -503,7 +513,15 @@ class SelectorsTest {
         List<VolumeId> volumes = List.of(create("db", Map.of()));
         for (long id = 100; id < 100 + count; id++) {
             tables.schedules()
-                    .put(id, new ScheduleRow(id, volumes, new Period(60 * id), 0, 1, 0, ""));
+                    .put(
+                            id,
+                            new ScheduleRow(
+                                    id,
+                                    volumes,
+                                    ScheduleSettings.ofSnapshots(
+                                            new Recurrence(new Period(60 * id), 0), 1),
+                                    0,
+                                    ""));
         }
     }
 

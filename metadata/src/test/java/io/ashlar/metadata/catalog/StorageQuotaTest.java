@@ -10,6 +10,8 @@ import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
@@ -202,13 +204,18 @@ class StorageQuotaTest {
     private List<ScheduleRow> schedules(String prefix, int count) {
         for (int i = 0; i < count; i++) {
             cluster.make(prefix + i);
-            cluster.accepted(new Command.SetSchedule(List.of(prefix + i), new Period(3600), 0, 1));
+            cluster.accepted(
+                    new Command.SetSchedule(
+                            List.of(prefix + i),
+                            ScheduleSettings.ofSnapshots(new Recurrence(new Period(3600), 0), 1),
+                            0));
         }
         return cluster.tables.schedules().rows();
     }
 
     private Command run(ScheduleRow row) {
-        return new Command.FireSchedule(row.id(), row.moment(cluster.now), cluster.now);
+        return new Command.FireSchedule(
+                row.id(), row.recurrence().latest(cluster.now), cluster.now);
     }
 
     private List<String> failures() {
@@ -258,7 +265,7 @@ class StorageQuotaTest {
         token(0, 0, 1);
         ScheduleRow row = schedules("q-", 1).getFirst();
         cluster.snapshot(row.volumes().getFirst());
-        cluster.now = row.next(cluster.now) + 600_000;
+        cluster.now = row.settings().next(cluster.now) + 600_000;
         cluster.refused(ErrorCode.UNAVAILABLE, run(row));
         cluster.now += 1_200_000;
         cluster.accepted(run(row));

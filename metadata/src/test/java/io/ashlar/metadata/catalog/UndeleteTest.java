@@ -146,9 +146,7 @@ class UndeleteTest {
         c.accepted(new Command.RenameVolume("old", "db", false));
         c.accepted(new Command.SetLabels("db", GOLD, Set.of()));
         c.accepted(ApiCluster.schedule("db"));
-        c.accepted(
-                ((Command.SetJob) ApiCluster.job("db"))
-                        .withDrills(Optional.of(Period.parse("1w"))));
+        c.accepted(ApiCluster.job(Optional.of(Period.parse("1w")), "db"));
         JobRow job = c.tables.jobs().rows().getFirst();
         ScheduleRow schedule = c.tables.schedules().rows().getFirst();
         List<SnapshotRow> snapshots = listedSnapshots();
@@ -178,7 +176,9 @@ class UndeleteTest {
         assertEquals(before.published(new Publications(2, List.of())), c.row(db));
         assertEquals(Optional.of(2L), c.tables.rewriteChanges().get(db), "its NQN stays the same");
         assertEquals(snapshots, listedSnapshots());
-        assertEquals(List.of(schedule.at(schedule.moment(c.now))), c.tables.schedules().rows());
+        assertEquals(
+                List.of(schedule.at(schedule.recurrence().latest(c.now))),
+                c.tables.schedules().rows());
         assertEquals(job, c.tables.jobs().rows().getFirst().with(job.state()));
         assertEquals(List.of(backup), c.tables.backups().rows());
         assertEquals(List.of(job.id()), c.tables.table(Schema.PROTECTED_JOBS).rows());

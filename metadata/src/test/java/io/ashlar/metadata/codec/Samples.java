@@ -233,7 +233,12 @@ public final class Samples {
     private static final SnapshotRow GROUPED_SNAPSHOT =
             SNAPSHOT_ROW.inGroup(new SnapshotGroup(SNAPSHOT, 2, SnapshotGroup.Stage.CUT, 9));
     private static final ScheduleRow SCHEDULE_ROW =
-            new ScheduleRow(303, List.of(VOLUME), new Period(3600), 900, 24, AT, "too many");
+            new ScheduleRow(
+                    303,
+                    List.of(VOLUME),
+                    ScheduleSettings.ofSnapshots(new Recurrence(new Period(3600), 900), 24),
+                    AT,
+                    "too many");
     private static final OverrideRecord OVERRIDE =
             new OverrideRecord(
                     10,
@@ -355,8 +360,13 @@ public final class Samples {
             new JobRow(
                     310,
                     List.of(VOLUME, new VolumeId(77)),
-                    new Recurrence(new Period(3600), 9000),
-                    new BackupTask("s3://bucket/a", "/etc/key", new BackupTask.Keep(1, 2, 3, 4, 5)),
+                    ScheduleSettings.ofBackups(
+                            new Recurrence(new Period(3600), 9000),
+                            new BackupTask(
+                                    "s3://bucket/a",
+                                    "/etc/key",
+                                    new BackupTask.Keep(1, 2, 3, 4, 5)),
+                            Optional.empty()),
                     new JobState(6, 7, "runner-1", true, AT - 2, AT, AT - 1, 8, "full"));
     private static final DrillRun DRILL_RUN = new DrillRun(310, 4, 7);
     private static final DrillRow DRILL =
@@ -553,7 +563,7 @@ public final class Samples {
                         new Publications(4, List.of())
                                 .with("node-a", true, true)
                                 .with("node-b", false, false)),
-                new Event.ScheduleSet(new Counters(304, 302, 303), SCHEDULE_ROW),
+                new Event.ScheduleSet(new Counters(304, 302, 303), SCHEDULE_ROW, 0),
                 new Event.ScheduleRemoved(303, true),
                 new Event.ScheduleFired(
                         303, AT, new Counters(304, 302, 303), List.of(SNAPSHOT_ROW.of(303))),
@@ -575,7 +585,7 @@ public final class Samples {
                                         1,
                                         DeviceState.ONLINE,
                                         GENERATION))),
-                new Event.JobSet(new Counters(310, 2, 3), JOB),
+                new Event.ScheduleSet(new Counters(310, 2, 3), JOB, 0),
                 new Event.JobRemoved(310),
                 new Event.JobRequested(310, 6),
                 new Event.JobStarted(
@@ -644,7 +654,10 @@ public final class Samples {
                 new Event.TokenCreated(TOKEN.withStorage(STORAGE)),
                 new Event.CertificatesReported(
                         CERTIFICATES, List.of(new DaemonName(DaemonName.Kind.API, "a:1"))),
-                new Event.DrilledJobSet(new Counters(310, 2, 3), JOB, new Period(604_800), AT),
+                new Event.ScheduleSet(
+                        new Counters(310, 2, 3),
+                        JOB.with(JOB.settings().withDrills(Optional.of(new Period(604_800)))),
+                        AT),
                 new Event.DrillRequested(310, 3, AT),
                 new Event.DrillStarted(DRILL_RUN, AT),
                 new Event.DrillVolumeCreated(
@@ -658,9 +671,17 @@ public final class Samples {
                 new Event.DrillEnded(DRILL_RUN, "a pack is missing", true, AT),
                 new Event.SelectorSet(LABELS, SELECTED_BACKUPS),
                 new Event.SelectorRemoved(320),
-                new Event.CalendarScheduleSet(new Counters(304, 302, 303), SCHEDULE_ROW, CALENDAR),
-                new Event.CalendarJobSet(
-                        new Counters(310, 2, 3), JOB, Optional.of(new Period(60)), 5, CALENDAR),
+                new Event.ScheduleSet(
+                        new Counters(304, 302, 303),
+                        SCHEDULE_ROW.with(SCHEDULE_ROW.settings().with(Optional.of(CALENDAR))),
+                        0),
+                new Event.ScheduleSet(
+                        new Counters(310, 2, 3),
+                        JOB.with(
+                                JOB.settings()
+                                        .withDrills(Optional.of(new Period(60)))
+                                        .with(Optional.of(CALENDAR))),
+                        5),
                 new Event.StoreSet(STORE),
                 new Event.StoreRemoved("main", "0a1b"),
                 new Event.SelectorsApplied(
@@ -786,7 +807,6 @@ public final class Samples {
                 new Command.GiveUpSnapshot(VOLUME, SNAPSHOT, "too late"),
                 new Command.PublishVolume("db", "node-a", true, true),
                 new Command.UnpublishVolume("db", "node-a", 7),
-                new Command.SetSchedule(List.of("db"), new Period(3600), -1, -2),
                 new Command.RemoveSchedule(303, true),
                 new Command.FireSchedule(303, AT, AT + 1),
                 new Command.ExpireSnapshot(VOLUME, SNAPSHOT, "/disk"),
@@ -802,7 +822,6 @@ public final class Samples {
                         PEER,
                         NBD,
                         List.of(new Command.OfferedDevice(DEVICE, "/disk", 1, GENERATION))),
-                new Command.SetJob(List.of("db", "log"), JOB.recurrence(), JOB.task(), AT),
                 new Command.RemoveJob(310),
                 new Command.RequestJob(310, 6),
                 new Command.StartJob(310, 6, 7, AT),
@@ -868,8 +887,6 @@ public final class Samples {
                 new Command.ReportCertificates(CERTIFICATES.daemon(), CERTIFICATES.certificates()),
                 new Command.ResumeInSync(
                         new Command.OverrideInSync(EXTENT, 3, MIRROR, "op", "power cut", 5)),
-                new Command.SetDrilledJob(
-                        List.of("db"), JOB.recurrence(), JOB.task(), AT, new Period(604_800)),
                 new Command.RequestDrill(310, 3),
                 new Command.StartDrill(DRILL_RUN),
                 new Command.CreateDrillVolume(
@@ -880,7 +897,7 @@ public final class Samples {
                         LABELS,
                         ScheduleSettings.ofSnapshots(new Recurrence(new Period(3600), 60), 24)),
                 new Command.RemoveSelector(320),
-                new Command.SetCalendarSchedule(
+                new Command.SetSchedule(
                         List.of("db"), SELECTED_BACKUPS.with(Optional.of(CALENDAR)), 5),
                 new Command.SetStore(STORE),
                 new Command.RemoveStore("main", "0a1b"),

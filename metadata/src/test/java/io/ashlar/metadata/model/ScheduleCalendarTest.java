@@ -3,6 +3,7 @@ package io.ashlar.metadata.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.util.Optional;
 import io.ashlar.common.config.Period;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -44,8 +45,10 @@ class ScheduleCalendarTest {
                     new JobRow(
                                     1,
                                     List.of(),
-                                    NIGHTLY,
-                                    new BackupTask("/b", "", BackupTask.Keep.ALL),
+                                    ScheduleSettings.ofBackups(
+                                            NIGHTLY,
+                                            new BackupTask("/b", "", BackupTask.Keep.ALL),
+                                            Optional.empty()),
                                     JobState.created(last))
                             .overdue(now));
             if (calendar.due(NIGHTLY, last, now)) {

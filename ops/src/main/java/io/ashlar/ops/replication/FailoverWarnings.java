@@ -1,7 +1,6 @@
 package io.ashlar.ops.replication;
 
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeSetting;
@@ -75,9 +74,9 @@ public final class FailoverWarnings {
             for (MemberSchedule schedule : peer.schedules()) {
                 if (schedule.volumes().contains(i) && !own.schedules().contains(schedule)) {
                     lacking.add(
-                            "snapshots every %s, keeping %s"
-                                    .formatted(
-                                            new Period(schedule.everySeconds()), schedule.keep()));
+                            schedule.settings().purpose()
+                                    + ", keeping "
+                                    + schedule.settings().keep());
                 }
             }
             if (!lacking.isEmpty()) {

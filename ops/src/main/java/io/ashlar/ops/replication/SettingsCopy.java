@@ -248,7 +248,7 @@ final class SettingsCopy {
                         wanted.volumes().stream()
                                 .map(index -> members.get(index).own.name())
                                 .toList();
-                attempt(() -> Command.setSchedule(names, wanted.settings(), 0));
+                attempt(() -> new Command.SetSchedule(names, wanted.settings(), 0));
             }
         }
     }

@@ -48,7 +48,7 @@ public record SchedulesReport(List<Schedule> schedules) implements Report {
                             .toList(),
                     row.every().seconds(),
                     row.every().toString(),
-                    LocalTime.ofSecondOfDay(row.atSeconds()).toString(),
+                    LocalTime.ofSecondOfDay(row.recurrence().atSeconds()).toString(),
                     row.keep(),
                     Instant.ofEpochMilli(calendar.next(row.recurrence(), now.toEpochMilli()))
                             .truncatedTo(ChronoUnit.SECONDS)

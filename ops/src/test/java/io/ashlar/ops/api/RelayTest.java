@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterKeys;
@@ -104,8 +105,11 @@ class RelayTest {
     }
 
     private static Command schedule(String store, String key) {
-        return new Command.SetJob(
-                List.of("a-1"), DAILY, new BackupTask(store, key, BackupTask.Keep.ALL), 0);
+        return new Command.SetSchedule(
+                List.of("a-1"),
+                ScheduleSettings.ofBackups(
+                        DAILY, new BackupTask(store, key, BackupTask.Keep.ALL), Optional.empty()),
+                0);
     }
 
     private static void assertRejected(ErrorCode code, Answer answer) {
@@ -288,7 +292,10 @@ class RelayTest {
     @Test
     void removingAScheduleDeletesNoSnapshotOutsideThePrefix() {
         api.cluster.accept(
-                new Command.SetSchedule(List.of("a-1", "b-secret"), DAILY.every(), 0, 2));
+                new Command.SetSchedule(
+                        List.of("a-1", "b-secret"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(DAILY.every(), 0), 2),
+                        0));
         long id = api.cluster.tables().schedules().rows().getFirst().id();
         api.cluster.accept(new Command.FireSchedule(id, 1000, 1000));
         api.cluster.accept(new Command.DeleteVolume("b-secret", true, false, true));

@@ -47,14 +47,14 @@ class CatalogCommandsTest {
             snapshot delete: DeleteSnapshot
             snapshot label: LabelSnapshot
             snapshot revert: StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot
-            snapshot schedule: SetSchedule SetCalendarSchedule
+            snapshot schedule: SetSchedule
             snapshot unschedule: RemoveSchedule
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
-            backup restore: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ChangeSettings DeletePermanently SetCalendarSchedule
-            backup restore-all: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule SetJob SetDrilledJob ProtectJob AdoptIdentity ChangeSettings DeletePermanently SetCalendarSchedule
+            backup restore: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings DeletePermanently
+            backup restore-all: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings DeletePermanently
             backup drill: RequestDrill
             backup run: RequestJob
-            backup schedule: SetJob SetDrilledJob ProtectJob SetCalendarSchedule
+            backup schedule: SetSchedule ProtectJob
             backup unschedule: RemoveJob
             store add: SetStore
             notify add: AddReceiver RemoveReceiver

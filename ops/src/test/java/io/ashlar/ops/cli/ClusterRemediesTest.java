@@ -3,6 +3,8 @@ package io.ashlar.ops.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.Advice;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.ShellWord;
@@ -141,10 +143,12 @@ class ClusterRemediesTest extends Remedies {
         for (String name : List.of("a", "b", "c")) {
             create(name, 3);
             site.accept(
-                    new Command.SetJob(
+                    new Command.SetSchedule(
                             List.of(name),
-                            new Recurrence(Period.parse("1h"), 0),
-                            new BackupTask("/backups", "", BackupTask.Keep.ALL),
+                            ScheduleSettings.ofBackups(
+                                    new Recurrence(Period.parse("1h"), 0),
+                                    new BackupTask("/backups", "", BackupTask.Keep.ALL),
+                                    Optional.empty()),
                             site.now()));
         }
         finding("explain", "no runner is alive")
@@ -269,7 +273,11 @@ class ClusterRemediesTest extends Remedies {
     @Covers(problems = ProblemKind.SCHEDULE)
     void aSnapshotScheduleRecoversOnceItsCauseIsRemoved(String line) {
         create("db", 3);
-        site.accept(new Command.SetSchedule(List.of("db"), Period.parse("1h"), 0, 5));
+        site.accept(
+                new Command.SetSchedule(
+                        List.of("db"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(Period.parse("1h"), 0), 5),
+                        0));
         site.submit(
                 new Command.PlanSnapshots(
                         UUID.randomUUID(),

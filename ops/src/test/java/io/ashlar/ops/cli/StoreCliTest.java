@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import tools.jackson.databind.ObjectMapper;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.error.ErrorCode;
@@ -223,8 +224,11 @@ class StoreCliTest extends CommandRunner {
         assertInstanceOf(
                 Answer.Rejected.class,
                 cluster.submit(
-                        new Command.SetJob(
-                                List.of("data"), new Recurrence(new Period(60), 0), plain, 1)));
+                        new Command.SetSchedule(
+                                List.of("data"),
+                                ScheduleSettings.ofBackups(
+                                        new Recurrence(new Period(60), 0), plain, Optional.empty()),
+                                1)));
     }
 
     @Test

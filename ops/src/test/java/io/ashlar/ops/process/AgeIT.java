@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import tools.jackson.databind.JsonNode;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotName;
@@ -248,10 +249,12 @@ class AgeIT {
         BackupTask task = new BackupTask(store.toString(), "", BackupTask.Keep.ALL);
         JobRow job =
                 metadata.submit(
-                                new Command.SetJob(
+                                new Command.SetSchedule(
                                         List.of(volume),
-                                        new Recurrence(Period.parse("52w"), 0),
-                                        task,
+                                        ScheduleSettings.ofBackups(
+                                                new Recurrence(Period.parse("52w"), 0),
+                                                task,
+                                                Optional.empty()),
                                         System.currentTimeMillis()),
                                 Answer.Jobs.class)
                         .jobs()

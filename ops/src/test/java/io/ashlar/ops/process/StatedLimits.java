@@ -98,7 +98,11 @@ final class StatedLimits {
                 size(
                         "volumes of a schedule",
                         100,
-                        (c, n) -> new Command.SetSchedule(volumes(c, n), HOURLY, 0, 1)),
+                        (c, n) ->
+                                new Command.SetSchedule(
+                                        volumes(c, n),
+                                        ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 1),
+                                        0)),
                 size(
                         "volumes of a replication group",
                         100,
@@ -224,10 +228,12 @@ final class StatedLimits {
     private static Command backupSchedule(MemoryCluster cluster, int n) {
         int number = (n - 1) / 10;
         String volume = n % 10 == 1 ? volume(cluster, number).name() : "v" + number;
-        return new Command.SetJob(
+        return new Command.SetSchedule(
                 List.of(volume),
-                new Recurrence(HOURLY, 0),
-                new BackupTask("/s" + n % 10, "", BackupTask.Keep.ALL),
+                ScheduleSettings.ofBackups(
+                        new Recurrence(HOURLY, 0),
+                        new BackupTask("/s" + n % 10, "", BackupTask.Keep.ALL),
+                        Optional.empty()),
                 0);
     }
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.Schedules;
@@ -76,7 +78,11 @@ class SettingsCopyTest extends OnTwoSites {
                         .withStrictZones(true));
         label(primary, Map.of("app", "shop", "tier", "gold", VolumeCompression.LABEL, "zstd"));
         primary.accept(new Command.ChangeSettings("data", Map.of("deleteProtection", "true")));
-        primary.accept(new Command.SetSchedule(List.of("log", "data"), HOURLY, 0, 5));
+        primary.accept(
+                new Command.SetSchedule(
+                        List.of("log", "data"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 5),
+                        0));
         assertFollows();
         assertEquals(
                 Optional.of(
@@ -87,7 +93,11 @@ class SettingsCopyTest extends OnTwoSites {
         configure(new VolumePolicy(1, 1));
         label(primary, Map.of("tier", "silver", VolumeCompression.LABEL, "off"), "app");
         primary.accept(new Command.ChangeSettings("data", Map.of("deleteProtection", "false")));
-        primary.accept(new Command.SetSchedule(List.of("log", "data"), HOURLY, 0, 9));
+        primary.accept(
+                new Command.SetSchedule(
+                        List.of("log", "data"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 9),
+                        0));
         assertFollows();
 
         primary.accept(
@@ -147,7 +157,11 @@ class SettingsCopyTest extends OnTwoSites {
 
     @Test
     void aScheduleRunsOnlyAtThePrimary() {
-        primary.accept(new Command.SetSchedule(List.of("data"), HOURLY, 0, 5));
+        primary.accept(
+                new Command.SetSchedule(
+                        List.of("data"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(HOURLY, 0), 5),
+                        0));
         assertFollows();
         Supplier<List<Command>> due =
                 () -> new Schedules().due(replica.catalog.tables(), Map.of(), millis, 0);

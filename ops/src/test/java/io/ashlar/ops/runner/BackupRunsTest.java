@@ -484,7 +484,7 @@ class BackupRunsTest {
     void jobsThatShareAStoreShareAnExport() {
         schedule(THREE, "data");
         JobRow first = catalog.job();
-        JobRow second = first.withId(first.id() + 1);
+        JobRow second = first.with(first.id() + 1, first.volumes(), first.settings());
         exports.stored(first);
         assertTrue(exports.due(first));
         assertFalse(exports.due(second));

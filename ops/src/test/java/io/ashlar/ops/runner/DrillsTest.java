@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -78,12 +79,13 @@ class DrillsTest {
 
     private void schedule(String store) {
         catalog.submit(
-                new Command.SetDrilledJob(
+                new Command.SetSchedule(
                         List.of("data"),
-                        new Recurrence(Period.parse("1h"), 0),
-                        new BackupTask(store, "", BackupTask.Keep.ALL),
-                        0,
-                        Period.parse("1d")));
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(Period.parse("1h"), 0),
+                                new BackupTask(store, "", BackupTask.Keep.ALL),
+                                Optional.of(Period.parse("1d"))),
+                        0));
         catalog.submit(new Command.RegisterRunner(1, "r1"));
         catalog.start(1);
         catalog.submit(new Command.EndJob(catalog.job().id(), 1, true, ""));
@@ -153,11 +155,13 @@ class DrillsTest {
                 new JobRow(
                         job.id(),
                         job.volumes(),
-                        job.recurrence(),
-                        new BackupTask(
-                                directory.toString(),
-                                directory.resolve("absent.key").toString(),
-                                BackupTask.Keep.ALL),
+                        ScheduleSettings.ofBackups(
+                                job.recurrence(),
+                                new BackupTask(
+                                        directory.toString(),
+                                        directory.resolve("absent.key").toString(),
+                                        BackupTask.Keep.ALL),
+                                Optional.empty()),
                         job.state());
         for (JobRow settings : List.of(job, withKey)) {
             Command.EndDrill outcome =

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.ashlar.metadata.model.ScheduleSettings;
+import java.util.Optional;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterKeys;
@@ -286,7 +288,11 @@ public final class MemoryCluster extends FaultyClient {
 
     public void schedule(String every, BackupTask task, long atMillis, String... volumes) {
         Recurrence recurrence = new Recurrence(Period.parse(every), 0);
-        Command command = new Command.SetJob(List.of(volumes), recurrence, task, atMillis);
+        Command command =
+                new Command.SetSchedule(
+                        List.of(volumes),
+                        ScheduleSettings.ofBackups(recurrence, task, Optional.empty()),
+                        atMillis);
         assertInstanceOf(Answer.Jobs.class, accept(command));
     }
 

@@ -111,7 +111,7 @@ final class CloneReferences {
             return;
         }
         ScheduleChanges.forget(tables, volume.id());
-        JobChanges.forget(tables, volume.id());
+
         SelectorChanges.forget(tables, volume.id());
         List<SnapshotRow> snapshots = Views.snapshots(tables, volume.id());
         snapshots.stream()

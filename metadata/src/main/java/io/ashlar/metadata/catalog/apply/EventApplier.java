@@ -71,19 +71,13 @@ public final class EventApplier {
             case Event.DeliveryRecorded e -> ReceiverChanges.delivered(tables, e);
             case Event.SelectorRemoved e -> SelectorChanges.removed(tables, e);
             case Event.SelectorsApplied e -> SelectorChanges.applied(tables, e);
-            case Event.ScheduleSet e -> ScheduleChanges.set(tables, e, Optional.empty());
-            case Event.CalendarScheduleSet e ->
-                    ScheduleChanges.set(
-                            tables,
-                            new Event.ScheduleSet(e.expected(), e.schedule()),
-                            Optional.of(e.calendar()));
-            case Event.CalendarJobSet e -> JobChanges.set(tables, e);
+            case Event.ScheduleSet e -> ScheduleChanges.set(tables, e);
+
             case Event.ScheduleRemoved e -> ScheduleChanges.removed(tables, e);
             case Event.ScheduleFired e -> ScheduleChanges.fired(tables, e);
             case Event.ScheduleFailed e -> ScheduleChanges.failed(tables, e);
             case Event.SnapshotExpired e -> ScheduleChanges.expired(tables, e);
-            case Event.JobSet e -> JobChanges.set(tables, e);
-            case Event.DrilledJobSet e -> JobChanges.set(tables, e);
+
             case Event.DrillRequested e -> DrillChanges.requested(tables, e);
             case Event.DrillStarted e -> DrillChanges.started(tables, e);
             case Event.DrillVolumeCreated e -> DrillChanges.volumeCreated(tables, e);

@@ -1,25 +1,19 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
-import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.RunnerRow;
-import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -38,65 +32,8 @@ final class JobChanges {
 
     private JobChanges() {}
 
-    static ApplyResult set(Tables tables, Event.JobSet e) {
-        return set(tables, e, Optional.empty(), 0, Optional.empty());
-    }
-
-    static ApplyResult set(Tables tables, Event.DrilledJobSet e) {
-        return set(
-                tables,
-                new Event.JobSet(e.expected(), e.job()),
-                Optional.of(e.drillEvery()),
-                e.atMillis(),
-                Optional.empty());
-    }
-
-    static ApplyResult set(Tables tables, Event.CalendarJobSet e) {
-        return set(
-                tables,
-                new Event.JobSet(e.expected(), e.job()),
-                e.drillEvery(),
-                e.atMillis(),
-                Optional.of(e.calendar()));
-    }
-
-    private static ApplyResult set(
-            Tables tables,
-            Event.JobSet e,
-            Optional<Period> drillEvery,
-            long atMillis,
-            Optional<ScheduleCalendar> calendar) {
-        JobRow job = e.job();
-        Optional<JobRow> before = tables.jobs().get(job.id());
-        boolean isNew = job.id() == e.expected().nextVolume();
-        boolean fits = isNew ? tables.cluster().next().equals(e.expected()) : before.isPresent();
-        List<JobRow> conflicting =
-                VolumeSchedules.jobs(tables, job.volumes()).stream().filter(job::excludes).toList();
-        if (!fits
-                || !job.volumes().stream().allMatch(volume -> JobRule.isAlive(tables, volume))
-                || !conflicting.stream().allMatch(row -> SelectorRule.isDerived(tables, row))) {
-            return new Stale("the counters, a volume or a job changed");
-        }
-        if (isNew) {
-            tables.putCluster(tables.cluster().withNext(e.expected().afterSnapshots(1)));
-        } else {
-            job = job.with(stateAfterChange(before.orElseThrow()));
-        }
-        SelectorChanges.override(
-                tables, job.id(), job.volumes(), conflicting.stream().map(JobRow::id).toList());
-        tables.jobs().put(job.id(), job);
-        DrillChanges.schedule(tables, job.id(), drillEvery, atMillis);
-        CalendarRule.set(tables, job.id(), calendar);
-        return new Applied(JobRule.answer(tables, job));
-    }
-
-    /** New settings may fix an error, so a failed job does not wait for its retry. */
-    static JobState stateAfterChange(JobRow before) {
-        return before.state().failures() > 0 ? before.state().request() : before.state();
-    }
-
     static ApplyResult removed(Tables tables, Event.JobRemoved e) {
-        return change(tables.jobs().get(e.job()), job -> remove(tables, job));
+        return change(tables.jobs().get(e.job()), job -> ScheduleChanges.remove(tables, job.id()));
     }
 
     static ApplyResult protect(Tables tables, Event.JobProtected e) {
@@ -191,19 +128,6 @@ final class JobChanges {
         return failed.failures() <= IMMEDIATE_RETRIES ? failed.request() : failed;
     }
 
-    /** Removes a deleted volume from all jobs. A job is removed with its last volume. */
-    static void forget(Tables tables, VolumeId volume) {
-        tables.backups().remove(volume);
-        for (JobRow job : VolumeSchedules.jobs(tables, List.of(volume))) {
-            if (job.volumes().equals(List.of(volume))) {
-                remove(tables, job);
-            } else {
-                deleteSnapshots(tables, job.id(), volume);
-                tables.jobs().put(job.id(), job.without(volume));
-            }
-        }
-    }
-
     private static <R> ApplyResult change(Optional<R> row, Consumer<R> write) {
         if (row.isEmpty()) {
             return new Stale("the job or its runner changed");
@@ -216,12 +140,12 @@ final class JobChanges {
         tables.jobs().put(job.id(), job.with(state));
     }
 
+    /** Removes what only a backup schedule has. See {@link ScheduleChanges#remove}. */
     static void remove(Tables tables, JobRow job) {
         release(tables, job);
         DrillChanges.forget(tables, job.id());
         tables.table(Schema.PROTECTED_JOBS).remove(job.id());
         tables.jobs().remove(job.id());
-        CalendarRule.remove(tables, job.id());
     }
 
     /** Deletes the snapshots of a run, and frees its runner. */
@@ -232,7 +156,7 @@ final class JobChanges {
                 .ifPresent(runner -> tables.runners().put(runner.id(), runner.withJob(0)));
     }
 
-    private static void deleteSnapshots(Tables tables, long job, VolumeId volume) {
+    static void deleteSnapshots(Tables tables, long job, VolumeId volume) {
         for (SnapshotRow row : Views.namedSnapshots(tables, volume)) {
             if (row.schedule() == job) {
                 CloneReferences.delete(tables, row);

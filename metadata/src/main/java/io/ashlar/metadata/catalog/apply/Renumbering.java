@@ -8,7 +8,6 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.List;
@@ -57,23 +56,9 @@ public final class Renumbering {
             case Event.ScheduleFired e ->
                     new Event.ScheduleFired(
                             e.schedule(), e.moment(), now, snapshots(e.snapshots()));
-            case Event.ScheduleSet e -> new Event.ScheduleSet(now, schedule(e.schedule()));
-            case Event.JobSet e -> new Event.JobSet(now, e.job().withId(volume(e.job().id())));
-            case Event.CalendarScheduleSet e ->
-                    new Event.CalendarScheduleSet(now, schedule(e.schedule()), e.calendar());
-            case Event.CalendarJobSet e ->
-                    new Event.CalendarJobSet(
-                            now,
-                            e.job().withId(volume(e.job().id())),
-                            e.drillEvery(),
-                            e.atMillis(),
-                            e.calendar());
-            case Event.DrilledJobSet e ->
-                    new Event.DrilledJobSet(
-                            now,
-                            e.job().withId(volume(e.job().id())),
-                            e.drillEvery(),
-                            e.atMillis());
+            case Event.ScheduleSet e ->
+                    new Event.ScheduleSet(
+                            now, e.schedule().withId(volume(e.schedule().id())), e.atMillis());
             case Event.JobStarted e ->
                     new Event.JobStarted(
                             e.job(),
@@ -141,10 +126,6 @@ public final class Renumbering {
                                         of.stage(),
                                         of.epoch())))
                 .orElse(moved);
-    }
-
-    private ScheduleRow schedule(ScheduleRow row) {
-        return row.withId(volume(row.id()));
     }
 
     /** Renumbers the rows of extents. They are all new, so each is rebuilt in its initial state. */

@@ -1,22 +1,19 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.common.config.Period;
+import io.ashlar.metadata.model.Schedule;
+import java.util.Comparator;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.DeletedVolume;
-import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,32 +37,21 @@ final class SavedVolumeState {
         tables.volumes()
                 .put(id, RewriteChanges.remove(tables, volume).withNames(volume.name(), List.of()));
         ScheduleChanges.forget(tables, id);
-        JobChanges.forget(tables, id);
+
         SelectorChanges.forget(tables, id);
         return saved;
     }
 
+    /** The order is stored: snapshot schedules come first. */
     private static List<DeletedVolume.Schedule> schedules(Tables tables, VolumeId id) {
-        List<DeletedVolume.Schedule> all = new ArrayList<>();
-        for (ScheduleRow row : VolumeSchedules.snapshots(tables, List.of(id))) {
-            all.add(
-                    new DeletedVolume.Schedule(
-                            row.id(),
-                            ScheduleSettings.ofSnapshots(row.recurrence(), row.keep())
-                                    .with(CalendarRule.find(tables, row.id())),
-                            false));
-        }
-        for (JobRow row : VolumeSchedules.jobs(tables, List.of(id))) {
-            Optional<Period> drills =
-                    tables.table(Schema.DRILLS).get(row.id()).flatMap(DrillRow::every);
-            all.add(
-                    new DeletedVolume.Schedule(
-                            row.id(),
-                            ScheduleSettings.ofBackups(row.recurrence(), row.task(), drills)
-                                    .with(CalendarRule.find(tables, row.id())),
-                            ProtectionRule.isProtected(tables, row.id())));
-        }
-        return all;
+        return VolumeSchedules.all(tables, List.of(id)).stream()
+                .sorted(Comparator.comparing(row -> row.settings().kind()))
+                .map(row ->
+                        new DeletedVolume.Schedule(
+                                row.id(),
+                                VolumeSchedules.settings(tables, row),
+                                ProtectionRule.isProtected(tables, row.id())))
+                .toList();
     }
 
     /** Writes the row of an undeleted volume, and what was saved for it. */
@@ -100,28 +86,26 @@ final class SavedVolumeState {
     private static void restore(
             Tables tables, VolumeId volume, DeletedVolume.Schedule saved, long atMillis) {
         long id = saved.id();
-        if (tables.jobs().get(id).isPresent()) {
-            tables.jobs().put(id, tables.jobs().require(id).including(volume));
-        } else if (tables.schedules().get(id).isPresent()) {
-            tables.schedules().put(id, tables.schedules().require(id).including(volume));
-        } else {
-            SelectorChanges.putSchedule(tables, id, volume, saved.settings(), atMillis);
-            // A snapshot now would make the oldest one expire, which the user may have come back
-            // for. The rules of a time zone may differ between peers, and must not be used here.
-            boolean zoned = saved.settings().calendar().isPresent();
-            tables.schedules()
-                    .get(id)
-                    .ifPresent(row ->
-                            tables.schedules()
-                                    .put(id, row.at(zoned ? atMillis : row.moment(atMillis))));
-            // The time exceeds every earlier epoch, which fences a run from before the deletion.
-            tables.jobs()
-                    .get(id)
-                    .ifPresent(
-                            row -> tables.jobs().put(id, row.with(row.state().inEpoch(atMillis))));
-            if (saved.adminOnly()) {
-                tables.table(Schema.PROTECTED_JOBS).put(id, id);
+        Optional<Schedule> continued = VolumeSchedules.find(tables, id);
+        if (continued.isPresent()) {
+            ScheduleChanges.putRow(tables, continued.get().including(volume));
+            return;
+        }
+        switch (ScheduleChanges.put(tables, id, volume, saved.settings(), atMillis)) {
+            case ScheduleRow row -> {
+                // A snapshot now would make the oldest one expire, which the user may have come
+                // back
+                // for. The rules of a time zone may differ between peers, and must not be used
+                // here.
+                boolean zoned = saved.settings().calendar().isPresent();
+                tables.schedules()
+                        .put(id, row.at(zoned ? atMillis : row.recurrence().latest(atMillis)));
             }
+            // The time exceeds every earlier epoch, which fences a run from before the deletion.
+            case JobRow row -> tables.jobs().put(id, row.with(row.state().inEpoch(atMillis)));
+        }
+        if (saved.adminOnly()) {
+            tables.table(Schema.PROTECTED_JOBS).put(id, id);
         }
     }
 }

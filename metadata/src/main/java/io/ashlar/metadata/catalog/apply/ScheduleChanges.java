@@ -1,5 +1,9 @@
 package io.ashlar.metadata.catalog.apply;
 
+import io.ashlar.metadata.model.Schedule;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
@@ -11,45 +15,85 @@ import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the events of snapshot schedules. */
+/** Writes and removes schedules of all kinds, and applies the runs of snapshot schedules. */
 final class ScheduleChanges {
 
     private ScheduleChanges() {}
 
-    static ApplyResult set(
-            Tables tables, Event.ScheduleSet e, Optional<ScheduleCalendar> calendar) {
-        boolean isNew = tables.schedules().get(e.schedule().id()).isEmpty();
-        boolean gone =
-                e.schedule().volumes().stream()
-                        .map(tables.volumes()::get)
-                        .anyMatch(row -> row.filter(v -> v.live()).isEmpty());
-        List<ScheduleRow> conflicting =
-                VolumeSchedules.snapshots(tables, e.schedule().volumes()).stream()
-                        .filter(e.schedule()::excludes)
+    static ApplyResult set(Tables tables, Event.ScheduleSet e) {
+        Schedule schedule = e.schedule();
+        Optional<Schedule> before = VolumeSchedules.find(tables, schedule.id());
+        // The kinds differ here, and stored logs must be applied as they were first.
+        boolean isNew =
+                switch (schedule) {
+                    case ScheduleRow _ -> tables.schedules().get(schedule.id()).isEmpty();
+                    case JobRow _ -> schedule.id() == e.expected().nextVolume();
+                };
+        boolean fits = isNew ? tables.cluster().next().equals(e.expected()) : before.isPresent();
+        List<Schedule> conflicting =
+                VolumeSchedules.samePurpose(tables, schedule.volumes(), schedule.settings())
+                        .stream()
+                        .filter(row -> row.id() != schedule.id())
                         .toList();
-        if (gone
-                || (isNew && !tables.cluster().next().equals(e.expected()))
+        if (!fits
+                || !schedule.volumes().stream().allMatch(volume -> JobRule.isAlive(tables, volume))
                 || !conflicting.stream().allMatch(row -> SelectorRule.isDerived(tables, row))) {
-            return new Stale("the id counters or a volume changed");
+            return new Stale("the id counters, a volume or a schedule changed");
         }
         if (isNew) {
             tables.putCluster(tables.cluster().withNext(e.expected().afterSnapshots(1)));
         }
         SelectorChanges.override(
                 tables,
-                e.schedule().id(),
-                e.schedule().volumes(),
-                conflicting.stream().map(ScheduleRow::id).toList());
-        tables.schedules().put(e.schedule().id(), e.schedule());
-        CalendarRule.set(tables, e.schedule().id(), calendar);
-        return new Applied(new Answer.Schedules(List.of(e.schedule())));
+                schedule.id(),
+                schedule.volumes(),
+                conflicting.stream().map(Schedule::id).toList());
+        return new Applied(VolumeSchedules.answer(tables, put(tables, schedule, e.atMillis())));
+    }
+
+    /** Gives a volume a schedule with this id, or changes the settings of the one that it has. */
+    static Schedule put(
+            Tables tables, long id, VolumeId volume, ScheduleSettings settings, long atMillis) {
+        List<VolumeId> volumes = List.of(volume);
+        return put(
+                tables,
+                VolumeSchedules.find(tables, id)
+                        .map(row -> row.with(id, volumes, settings))
+                        .orElseGet(() -> Schedule.created(id, volumes, settings, atMillis)),
+                atMillis);
+    }
+
+    /** Writes each setting to its table, and returns the schedule's own row. */
+    private static Schedule put(Tables tables, Schedule schedule, long atMillis) {
+        ScheduleSettings settings = schedule.settings();
+        Schedule row = schedule.with(settings.inRow());
+        if (row instanceof JobRow job) {
+            // New settings may fix an error, so a failed job does not wait for its retry.
+            row =
+                    job.with(
+                            tables.jobs()
+                                    .get(job.id())
+                                    .map(JobRow::state)
+                                    .map(state -> state.failures() > 0 ? state.request() : state)
+                                    .orElse(job.state()));
+        }
+        putRow(tables, row);
+        DrillChanges.schedule(tables, row.id(), settings.drillEvery(), atMillis);
+        CalendarRule.set(tables, row.id(), settings.calendar());
+        return row;
+    }
+
+    static void putRow(Tables tables, Schedule schedule) {
+        switch (schedule) {
+            case ScheduleRow row -> tables.schedules().put(row.id(), row);
+            case JobRow row -> tables.jobs().put(row.id(), row);
+        }
     }
 
     static ApplyResult removed(Tables tables, Event.ScheduleRemoved e) {
@@ -74,9 +118,11 @@ final class ScheduleChanges {
         return new Applied(new Answer.Done());
     }
 
+    /** Removes a schedule of any kind, if it exists. */
     static void remove(Tables tables, long id) {
-        tables.schedules().remove(id);
-        CalendarRule.remove(tables, id);
+        tables.jobs().get(id).ifPresent(job -> JobChanges.remove(tables, job));
+        tables.schedules().get(id).ifPresent(_ -> tables.schedules().remove(id));
+        CalendarRule.set(tables, id, Optional.empty());
     }
 
     static ApplyResult fired(Tables tables, Event.ScheduleFired e) {
@@ -125,13 +171,16 @@ final class ScheduleChanges {
 
     /** Removes a deleted volume from all schedules. A schedule is removed with its last volume. */
     static void forget(Tables tables, VolumeId volume) {
-        for (ScheduleRow row : VolumeSchedules.snapshots(tables, List.of(volume))) {
-            ScheduleRow now = row.without(volume);
-            if (now.volumes().isEmpty()) {
+        for (Schedule row : VolumeSchedules.all(tables, List.of(volume))) {
+            if (row.volumes().size() == 1) {
                 remove(tables, row.id());
-            } else {
-                tables.schedules().put(row.id(), now);
+                continue;
             }
+            if (row instanceof JobRow) {
+                JobChanges.deleteSnapshots(tables, row.id(), volume);
+            }
+            putRow(tables, row.without(volume));
         }
+        tables.backups().remove(volume);
     }
 }

@@ -2,18 +2,12 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.Counters;
-import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.model.JobState;
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.table.Schema;
@@ -74,57 +68,17 @@ final class SelectorChanges {
                             ? allocateId(tables)
                             : row.schedule();
             planned.settings()
-                    .ifPresent(settings -> putSchedule(tables, id, volume, settings, atMillis));
+                    .ifPresent(settings ->
+                            ScheduleChanges.put(tables, id, volume, settings, atMillis));
             next.add(new Assignment(row.selectors(), row.state(), id));
         }
         for (Assignment old : SelectorRule.assignments(tables, volume)) {
             if (next.stream().noneMatch(row -> row.schedule() == old.schedule())) {
-                removeSchedule(tables, old.schedule());
+                ScheduleChanges.remove(tables, old.schedule());
             }
         }
         put(tables, volume, next);
         SelectorQueue.remove(tables, volume);
-    }
-
-    static void putSchedule(
-            Tables tables, long id, VolumeId volume, ScheduleSettings settings, long atMillis) {
-        Recurrence recurrence = settings.recurrence();
-        CalendarRule.set(tables, id, settings.calendar());
-        if (settings.backup().isPresent()) {
-            JobState state =
-                    tables.jobs()
-                            .get(id)
-                            .map(JobChanges::stateAfterChange)
-                            .orElse(JobState.created(atMillis));
-            tables.jobs()
-                    .put(
-                            id,
-                            new JobRow(
-                                    id,
-                                    List.of(volume),
-                                    recurrence,
-                                    settings.backup().get(),
-                                    state));
-            DrillChanges.schedule(tables, id, settings.drillEvery(), atMillis);
-        } else {
-            Optional<ScheduleRow> before = tables.schedules().get(id);
-            tables.schedules()
-                    .put(
-                            id,
-                            new ScheduleRow(
-                                    id,
-                                    List.of(volume),
-                                    recurrence.every(),
-                                    recurrence.atSeconds(),
-                                    settings.keep(),
-                                    before.map(ScheduleRow::lastMillis).orElse(0L),
-                                    before.map(ScheduleRow::failure).orElse("")));
-        }
-    }
-
-    private static void removeSchedule(Tables tables, long id) {
-        tables.jobs().get(id).ifPresent(job -> JobChanges.remove(tables, job));
-        tables.schedules().get(id).ifPresent(_ -> ScheduleChanges.remove(tables, id));
     }
 
     /**
@@ -135,7 +89,7 @@ final class SelectorChanges {
      */
     static void override(
             Tables tables, long schedule, List<VolumeId> volumes, List<Long> replaced) {
-        replaced.forEach(id -> removeSchedule(tables, id));
+        replaced.forEach(id -> ScheduleChanges.remove(tables, id));
         for (VolumeId volume : volumes) {
             List<Assignment> before = SelectorRule.assignments(tables, volume);
             List<Assignment> next =

@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
-import java.util.Optional;
 
 /** Routes each command to the class that validates it and builds its event. */
 public final class CommandPlanner {
@@ -79,16 +78,12 @@ public final class CommandPlanner {
             case Command.TestReceiver c -> ReceiverPlans.test(tables, c);
             case Command.RecordDelivery c -> ReceiverPlans.record(tables, c);
             case Command.ApplySelectors() -> SelectorPlans.apply(tables, leader);
-            case Command.SetSchedule c -> SchedulePlans.set(tables, leader, c, Optional.empty());
-            case Command.SetCalendarSchedule c -> SchedulePlans.set(tables, leader, c);
+            case Command.SetSchedule c -> SchedulePlans.set(tables, c);
+
             case Command.RemoveSchedule c -> SchedulePlans.remove(tables, c);
             case Command.FireSchedule c -> SchedulePlans.fire(tables, leader, c);
             case Command.ExpireSnapshot c -> SchedulePlans.expire(tables, c);
-            case Command.SetJob c ->
-                    JobPlans.set(tables, leader, c, Optional.empty(), Optional.empty());
-            case Command.SetDrilledJob c ->
-                    JobPlans.set(
-                            tables, leader, c.job(), Optional.of(c.drillEvery()), Optional.empty());
+
             case Command.RequestDrill c -> DrillPlans.request(tables, leader, c);
             case Command.StartDrill c -> DrillPlans.start(tables, leader, c);
             case Command.CreateDrillVolume c -> DrillPlans.createVolume(tables, leader, c);

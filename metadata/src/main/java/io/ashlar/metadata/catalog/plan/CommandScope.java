@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -128,13 +129,17 @@ record CommandScope(Role role, List<String> names, String text) {
                             List.of(c.volume()),
                             "snapshot %s@%s was deleted".formatted(c.volume(), c.name()));
             case Command.SetSchedule c ->
-                    volumes(c.volumes(), "snapshots of %s are scheduled every " + c.every())
+                    volumes(
+                                    c.volumes(),
+                                    c.settings().kind().word()
+                                            + "s of %s are scheduled every "
+                                            + c.settings().recurrence().every())
                             .and(
                                     tables,
-                                    VolumeSchedules.snapshots(tables, ids(tables, c.volumes()))
+                                    VolumeSchedules.samePurpose(
+                                                    tables, ids(tables, c.volumes()), c.settings())
                                             .stream()
-                                            .filter(row -> row.every().equals(c.every()))
-                                            .map(ScheduleRow::volumes));
+                                            .map(Schedule::volumes));
             case Command.RemoveSchedule c ->
                     volumes(
                                     names(
@@ -145,18 +150,7 @@ record CommandScope(Role role, List<String> names, String text) {
                                     "a snapshot schedule of %s was removed"
                                             + (c.snapshots() ? ", with its snapshots" : ""))
                             .and(tables, Stream.of(losingSnapshots(tables, c)));
-            case Command.SetJob c ->
-                    volumes(
-                                    c.volumes(),
-                                    "backups of %s are scheduled every " + c.recurrence().every())
-                            .and(
-                                    tables,
-                                    VolumeSchedules.jobs(tables, ids(tables, c.volumes())).stream()
-                                            .filter(row ->
-                                                    row.task().store().equals(c.task().store()))
-                                            .map(JobRow::volumes));
-            case Command.SetCalendarSchedule c -> of(tables, c.inUtc());
-            case Command.SetDrilledJob c -> of(tables, c.job());
+
             case Command.RequestDrill c ->
                     job(tables, c.job(), "a restore drill of %s was requested");
             case Command.RemoveJob c -> job(tables, c.job(), "a backup schedule of %s was removed");

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -26,7 +25,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -44,12 +42,6 @@ final class DrillPlans {
     private static final Decision DONE = new Answered(new Answer.Done());
 
     private DrillPlans() {}
-
-    static void check(Period every) {
-        if (ScheduleSettings.isTooLong(every)) {
-            throw Refusal.invalid("the period of restore drills is at most a year, not " + every);
-        }
-    }
 
     static Decision request(TablesView tables, LeaderView leader, Command.RequestDrill c) {
         JobRow job = JobPlans.job(tables, c.job());

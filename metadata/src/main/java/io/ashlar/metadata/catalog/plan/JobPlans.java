@@ -1,42 +1,28 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.metadata.model.ClusterVersion;
-import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
-import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
-import io.ashlar.metadata.catalog.rules.ScheduleCounts;
-import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.StoreRule;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
-import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleCalendar;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Validates the commands for backup jobs and for the runners (the processes that execute them), and
@@ -45,93 +31,14 @@ import java.util.stream.IntStream;
 final class JobPlans {
     static final int MAX_RUNNERS = 256;
     private static final int MAX_TEXT = 500;
-    private static final long DAY = Duration.ofDays(1).toSeconds();
+
     private static final Decision DONE = new Answered(new Answer.Done());
 
     private JobPlans() {}
 
-    static Decision set(
-            TablesView tables,
-            LeaderView leader,
-            Command.SetJob c,
-            Optional<Period> drillEvery,
-            Optional<ScheduleCalendar> calendar) {
-        List<VolumeId> volumes = SchedulePlans.volumes(tables, c.volumes());
-        check(c.recurrence());
-        drillEvery.ifPresent(DrillPlans::check);
-        check(tables, c.task(), volumes);
-        Counters next = tables.cluster().next();
-        JobRow job =
-                new JobRow(
-                        next.nextVolume(),
-                        volumes,
-                        c.recurrence(),
-                        c.task(),
-                        JobState.created(c.atMillis()));
-        // A derived schedule of exactly this volume is changed, and others are replaced.
-        Optional<JobRow> before =
-                VolumeSchedules.jobs(tables, volumes).stream()
-                        .filter(job::excludes)
-                        .filter(row -> volumes.size() == 1 || !SelectorRule.isDerived(tables, row))
-                        .findFirst();
-        if (before.isEmpty()) {
-            if (ScheduleCounts.roomForJobs(tables) <= 0) {
-                throw Refusal.invalid(
-                        "a cluster has at most %s backup schedules: name several volumes in one"
-                                .formatted(ScheduleCounts.MAX_JOBS));
-            }
-            return set(next, job, drillEvery, c.atMillis(), calendar);
-        }
-        if (!Set.copyOf(before.get().volumes()).equals(Set.copyOf(volumes))) {
-            throw Refusal.alreadyExists(
-                    "%s already has a schedule for the volumes %s: name exactly these to change it, or remove it with 'ashlar backup unschedule'"
-                            .formatted(
-                                    c.task().store(),
-                                    String.join(",", names(tables, before.get()))));
-        }
-        JobRow changed = job.withId(before.get().id()).with(before.get().state());
-        return changed.equals(before.get())
-                        && !SelectorRule.isDerived(tables, changed)
-                        && DrillRule.period(tables, changed.id()).equals(drillEvery)
-                        && CalendarRule.find(tables, changed.id()).equals(calendar)
-                ? new Answered(JobRule.answer(tables, changed))
-                : set(next, changed, drillEvery, c.atMillis(), calendar);
-    }
-
-    private static Decision set(
-            Counters next,
-            JobRow job,
-            Optional<Period> drillEvery,
-            long atMillis,
-            Optional<ScheduleCalendar> calendar) {
-        if (calendar.isPresent()) {
-            return new Proposed(
-                    new Event.CalendarJobSet(next, job, drillEvery, atMillis, calendar.get()));
-        }
-        return new Proposed(
-                drillEvery
-                        .<Event>map(every -> new Event.DrilledJobSet(next, job, every, atMillis))
-                        .orElseGet(() -> new Event.JobSet(next, job)));
-    }
-
-    static void check(Recurrence recurrence) {
-        if (ScheduleSettings.isTooLong(recurrence.every())) {
-            throw Refusal.invalid(
-                    "the period of a backup schedule is at most a year, not " + recurrence.every());
-        }
-        if (recurrence.atSeconds() < 0 || recurrence.atSeconds() >= DAY) {
-            throw Refusal.invalid(
-                    recurrence.atSeconds() + " s after midnight is not a time of day");
-        }
-    }
-
     static void check(TablesView tables, BackupTask task, List<VolumeId> volumes) {
         checkText("the store's location", task.store());
-        BackupTask.Keep keep = task.keep();
-        if (IntStream.of(keep.last(), keep.hourly(), keep.daily(), keep.weekly(), keep.monthly())
-                .anyMatch(count -> count < 0)) {
-            throw Refusal.invalid("the number of backups to keep cannot be negative");
-        }
+
         if (!task.keyFile().isEmpty()) {
             checkText("the key file's path", task.keyFile());
         }

@@ -1,12 +1,16 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.model.Schedule;
+import java.util.Set;
+import io.ashlar.metadata.model.JobRow;
+import java.util.stream.Stream;
+import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
@@ -15,8 +19,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -30,14 +32,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Validates the commands for snapshot schedules, and turns them into log events. */
+/**
+ * Validates the commands that set schedules and run those of snapshots, and turns them into log
+ * events.
+ */
 final class SchedulePlans {
 
     /** The timestamp in snapshot names. It sorts chronologically, and is marked as UTC. */
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'", Locale.ROOT);
-
-    private static final long DAY = Duration.ofDays(1).toSeconds();
 
     /**
      * A run waits for the sizes that a quota needs for half its period, and at least this long. It
@@ -62,121 +65,106 @@ final class SchedulePlans {
         return volumes;
     }
 
-    static Decision set(TablesView tables, LeaderView leader, Command.SetCalendarSchedule c) {
+    static Decision set(TablesView tables, Command.SetSchedule c) {
         ScheduleSettings settings = c.settings();
-        checkCalendar(settings);
-        if (c.inUtc() instanceof Command.SetSchedule snapshots) {
-            return set(tables, leader, snapshots, settings.calendar());
+        List<VolumeId> volumes = volumes(tables, c.volumes());
+        check(tables, settings, volumes);
+        Optional<Schedule> before = toChange(tables, settings, volumes);
+        if (settings.backup().isEmpty()) {
+            volumes.forEach(volume -> checkKeep(tables, settings, volume));
+        } else if (before.isEmpty() && ScheduleCounts.roomForJobs(tables) <= 0) {
+            throw Refusal.invalid(
+                    "a cluster has at most %s backup schedules: name several volumes in one"
+                            .formatted(ScheduleCounts.MAX_JOBS));
         }
-        Command.SetJob job =
-                new Command.SetJob(
-                        c.volumes(),
-                        settings.recurrence(),
-                        settings.backup().orElseThrow(),
-                        c.atMillis());
-        return JobPlans.set(tables, leader, job, settings.drillEvery(), settings.calendar());
+        if (before.filter(
+                        row ->
+                                row.volumes().equals(volumes)
+                                        && VolumeSchedules.settings(tables, row).equals(settings)
+                                        && !SelectorRule.isDerived(tables, row))
+                .isPresent()) {
+            return new Answered(VolumeSchedules.answer(tables, before.get()));
+        }
+        Counters next = tables.cluster().next();
+        Schedule schedule =
+                before.map(row -> row.with(row.id(), volumes, settings))
+                        .orElseGet(() ->
+                                Schedule.created(
+                                        next.nextVolume(), volumes, settings, c.atMillis()));
+        return new Proposed(new Event.ScheduleSet(next, schedule, c.atMillis()));
     }
 
-    static void checkCalendar(ScheduleSettings settings) {
-        settings.calendar()
-                .flatMap(calendar -> calendar.problem(settings.recurrence().every()))
+    /** Checks the settings of a schedule for these volumes, or of a selector, which has none. */
+    static void check(TablesView tables, ScheduleSettings settings, List<VolumeId> volumes) {
+        settings.problem()
                 .ifPresent(problem -> {
                     throw Refusal.invalid(problem);
                 });
-    }
-
-    static Decision set(
-            TablesView tables,
-            LeaderView leader,
-            Command.SetSchedule c,
-            Optional<ScheduleCalendar> calendar) {
-        List<VolumeId> volumes = volumes(tables, c.volumes());
-        check(new Recurrence(c.every(), c.atSeconds()));
-        Optional<ScheduleRow> before = sameVolumes(tables, c, volumes);
-        checkKeep(tables, c, volumes);
-        ScheduleRow row =
-                new ScheduleRow(
-                        before.map(ScheduleRow::id).orElse(tables.cluster().next().nextVolume()),
-                        volumes,
-                        c.every(),
-                        c.atSeconds(),
-                        c.keep(),
-                        before.map(ScheduleRow::lastMillis).orElse(0L),
-                        before.map(ScheduleRow::failure).orElse(""));
-        Counters next = tables.cluster().next();
-        return before.filter(row::equals).isPresent()
-                        && CalendarRule.find(tables, row.id()).equals(calendar)
-                        && !SelectorRule.isDerived(tables, row)
-                ? new Answered(new Answer.Schedules(List.of(row)))
-                : new Proposed(
-                        calendar.isPresent()
-                                ? new Event.CalendarScheduleSet(next, row, calendar.get())
-                                : new Event.ScheduleSet(next, row));
-    }
-
-    static void check(Recurrence recurrence) {
-        if (ScheduleSettings.isTooLong(recurrence.every())
-                || recurrence.atSeconds() < 0
-                || recurrence.atSeconds() >= DAY) {
-            throw Refusal.invalid(
-                    "the period of a snapshot schedule is at most a year, and its start must be a time of day");
-        }
+        settings.backup().ifPresent(task -> JobPlans.check(tables, task, volumes));
     }
 
     /**
-     * Finds the schedule to change. Refuses if a schedule with this period has some of the volumes,
-     * but not exactly these. A derived schedule is replaced instead.
+     * Finds the schedule to change. Refuses if one with this purpose has some of the volumes, but
+     * not exactly these. A derived schedule is replaced instead.
      */
-    private static Optional<ScheduleRow> sameVolumes(
-            TablesView tables, Command.SetSchedule c, List<VolumeId> volumes) {
-        for (ScheduleRow row : VolumeSchedules.snapshots(tables, volumes)) {
-            if (!row.every().equals(c.every())) {
-                continue;
-            }
-            if (new HashSet<>(row.volumes()).equals(new HashSet<>(volumes))) {
-                return Optional.of(row);
-            }
-            Optional<String> common =
-                    row.volumes().stream()
-                            .filter(volumes::contains)
-                            .findFirst()
-                            .map(id -> Views.name(tables, id));
-            if (common.isPresent() && !SelectorRule.isDerived(tables, row)) {
-                throw Refusal.alreadyExists(
-                        "volume '%s' already has a schedule with the period %s, for the volumes %s: remove it first with 'ashlar snapshot unschedule'"
-                                .formatted(common.get(), c.every(), names(tables, row)));
-            }
+    private static Optional<Schedule> toChange(
+            TablesView tables, ScheduleSettings settings, List<VolumeId> volumes) {
+        Optional<Schedule> found =
+                VolumeSchedules.samePurpose(tables, volumes, settings).stream()
+                        .filter(row -> volumes.size() == 1 || !SelectorRule.isDerived(tables, row))
+                        .findFirst();
+        if (found.isEmpty() || Set.copyOf(found.get().volumes()).equals(Set.copyOf(volumes))) {
+            return found;
         }
-        return Optional.empty();
-    }
-
-    /**
-     * Checks that the snapshots of all schedules of a volume together stay within the volume's
-     * snapshot limit. Each schedule needs room for one extra snapshot, because it takes a new one
-     * before it deletes the oldest.
-     */
-    private static void checkKeep(
-            TablesView tables, Command.SetSchedule c, List<VolumeId> volumes) {
-        if (c.keep() < 1) {
-            throw Refusal.invalid("keep at least 1 snapshot, not " + c.keep());
-        }
-        for (VolumeId volume : volumes) {
-            long others =
-                    VolumeSchedules.snapshots(tables, List.of(volume)).stream()
-                            .filter(row -> !row.every().equals(c.every()))
-                            .mapToLong(row -> row.keep() + 1L)
-                            .sum();
-            if (others + c.keep() >= SnapshotPlans.MAX_PER_VOLUME) {
-                throw Refusal.invalid(
-                        "volume '%s' can keep %s snapshots of this schedule at most"
+        throw Refusal.alreadyExists(
+                switch (found.get()) {
+                    case JobRow job ->
+                            "%s already has a schedule for the volumes %s: name exactly these to change it, or remove it with 'ashlar backup unschedule'"
+                                    .formatted(job.task().store(), names(tables, job));
+                    case ScheduleRow row -> {
+                        VolumeId common =
+                                row.volumes().stream()
+                                        .filter(volumes::contains)
+                                        .toList()
+                                        .getFirst();
+                        yield "volume '%s' already has a schedule with the period %s, for the volumes %s: remove it first with 'ashlar snapshot unschedule'"
                                 .formatted(
-                                        Views.name(tables, volume),
-                                        SnapshotPlans.MAX_PER_VOLUME - 1 - others));
-            }
+                                        Views.name(tables, common),
+                                        row.every(),
+                                        names(tables, row));
+                    }
+                });
+    }
+
+    /** Checks that the snapshots of all schedules of a volume together stay within its limit. */
+    private static void checkKeep(TablesView tables, ScheduleSettings settings, VolumeId volume) {
+        long maximum =
+                maxKeep(
+                        settings,
+                        VolumeSchedules.all(tables, List.of(volume)).stream()
+                                .map(Schedule::settings));
+        if (settings.keep() > maximum) {
+            throw Refusal.invalid(
+                    "volume '%s' can keep %s snapshots of this schedule at most"
+                            .formatted(Views.name(tables, volume), maximum));
         }
     }
 
-    static String names(TablesView tables, ScheduleRow row) {
+    /**
+     * Returns the most snapshots that a schedule can keep beside the others of its volume. Each
+     * needs room for an extra one, because it takes a new snapshot before it deletes the oldest.
+     */
+    static long maxKeep(ScheduleSettings wanted, Stream<ScheduleSettings> existing) {
+        long others =
+                existing.filter(other ->
+                                other.backup().isEmpty()
+                                        && !other.purpose().equals(wanted.purpose()))
+                        .mapToLong(other -> other.keep() + 1L)
+                        .sum();
+        return SnapshotPlans.MAX_PER_VOLUME - 1 - others;
+    }
+
+    static String names(TablesView tables, Schedule row) {
         return String.join(",", row.volumes().stream().map(id -> Views.name(tables, id)).toList());
     }
 

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
@@ -82,11 +84,14 @@ final class SelectorMatcher {
     /** Returns a volume's schedules by their purpose. */
     private Map<String, Existing> existing(VolumeId volume) {
         Map<String, Existing> byPurpose = new HashMap<>();
-        VolumeSchedules.applied(tables, volume)
-                .forEach((id, row) ->
-                        byPurpose.put(
-                                row.settings().purpose(),
-                                new Existing(id, row.settings(), row.derived())));
+        for (Schedule row : VolumeSchedules.all(tables, List.of(volume))) {
+            byPurpose.put(
+                    row.settings().purpose(),
+                    new Existing(
+                            row.id(),
+                            VolumeSchedules.settings(tables, row),
+                            SelectorRule.isDerived(tables, row)));
+        }
         return byPurpose;
     }
 
@@ -126,15 +131,8 @@ final class SelectorMatcher {
                     ? Optional.of(Assignment.State.NEEDS_KEY)
                     : Optional.empty();
         }
-        // Each schedule takes a new snapshot before it deletes its oldest.
-        long others =
-                existing.stream()
-                        .map(Existing::settings)
-                        .filter(row ->
-                                row.backup().isEmpty() && !row.purpose().equals(wanted.purpose()))
-                        .mapToLong(row -> row.keep() + 1L)
-                        .sum();
-        return others + wanted.keep() >= SnapshotPlans.MAX_PER_VOLUME
+        return wanted.keep()
+                        > SchedulePlans.maxKeep(wanted, existing.stream().map(Existing::settings))
                 ? Optional.of(Assignment.State.TOO_MANY_SNAPSHOTS)
                 : Optional.empty();
     }

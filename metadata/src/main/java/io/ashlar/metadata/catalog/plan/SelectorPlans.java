@@ -12,7 +12,6 @@ import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -45,8 +44,13 @@ final class SelectorPlans {
             throw Refusal.invalid("a selector needs at least one label");
         }
         NamingPlans.checkLabels(c.labels());
-        check(tables, c.settings());
-        SchedulePlans.checkCalendar(c.settings());
+        int keep = c.settings().keep();
+        if (c.settings().backup().isEmpty() && (keep < 1 || keep >= SnapshotPlans.MAX_PER_VOLUME)) {
+            throw Refusal.invalid(
+                    "keep 1 to %s snapshots, not %s"
+                            .formatted(SnapshotPlans.MAX_PER_VOLUME - 1, keep));
+        }
+        SchedulePlans.check(tables, c.settings(), List.of());
         Optional<SelectorRow> before = SelectorRule.find(tables, c.labels(), c.settings());
         if (before.filter(row -> row.settings().equals(c.settings())).isPresent()) {
             return DONE;
@@ -56,22 +60,8 @@ final class SelectorPlans {
             throw Refusal.invalid(
                     "a cluster has at most %s selectors".formatted(SelectorRow.MAX_SELECTORS));
         }
-        return new Decision.Proposed(new Event.SelectorSet(c.labels(), c.settings()));
-    }
 
-    private static void check(TablesView tables, ScheduleSettings settings) {
-        if (settings.backup().isPresent()) {
-            JobPlans.check(settings.recurrence());
-            settings.drillEvery().ifPresent(DrillPlans::check);
-            JobPlans.check(tables, settings.backup().get(), List.of());
-            return;
-        }
-        SchedulePlans.check(settings.recurrence());
-        if (settings.keep() < 1 || settings.keep() >= SnapshotPlans.MAX_PER_VOLUME) {
-            throw Refusal.invalid(
-                    "keep 1 to %s snapshots, not %s"
-                            .formatted(SnapshotPlans.MAX_PER_VOLUME - 1, settings.keep()));
-        }
+        return new Decision.Proposed(new Event.SelectorSet(c.labels(), c.settings()));
     }
 
     static Decision remove(TablesView tables, Command.RemoveSelector c) {
@@ -172,19 +162,12 @@ final class SelectorPlans {
             refuseIfAny(tables, volume, row -> !row.matches(next), "change these labels");
         } else if (command instanceof Command.ChangeSettings c) {
             checkKeepsBackups(tables, token, SettingsPlans.labelChange(c));
-        } else if (command instanceof Command.SetCalendarSchedule c) {
-            checkKeepsBackups(tables, token, c.inUtc());
-        } else if (command instanceof Command.SetDrilledJob c) {
-            checkKeepsBackups(tables, token, c.job());
-        } else if (command instanceof Command.SetJob c) {
-            String purpose =
-                    ScheduleSettings.ofBackups(c.recurrence(), c.task(), Optional.empty())
-                            .purpose();
+        } else if (command instanceof Command.SetSchedule c && c.settings().backup().isPresent()) {
             for (VolumeId id : SchedulePlans.volumes(tables, c.volumes())) {
                 refuseIfAny(
                         tables,
                         tables.volumes().require(id),
-                        row -> row.settings().purpose().equals(purpose),
+                        row -> row.settings().purpose().equals(c.settings().purpose()),
                         "give it another schedule for this store");
             }
         }

@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.query;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
@@ -43,7 +42,8 @@ public final class ReplicatedSettings {
                         schedules.stream()
                                 .map(row ->
                                         MemberSchedule.of(
-                                                row, CalendarRule.find(tables, row.id()), group))
+                                                indexes(group, row),
+                                                VolumeSchedules.settings(tables, row)))
                                 .toList()),
                 schedules.stream()
                         .map(row ->
@@ -53,6 +53,14 @@ public final class ReplicatedSettings {
                                         : 0)
                         .toList(),
                 tables.table(Schema.PEER_SETTINGS).get(group.name()).orElse(GroupSettings.UNKNOWN));
+    }
+
+    private static List<Integer> indexes(ReplicationRow group, ScheduleRow row) {
+        return row.volumes().stream()
+                .map(group.volumes()::indexOf)
+                .filter(index -> index >= 0)
+                .sorted()
+                .toList();
     }
 
     private static MemberSettings member(TablesView tables, VolumeRow volume) {

@@ -25,13 +25,11 @@ public final class CalendarRule {
 
     /** Sets a schedule's calendar, or removes it. */
     public static void set(Tables tables, long schedule, Optional<ScheduleCalendar> calendar) {
-        calendar.ifPresentOrElse(
-                row -> tables.table(Schema.CALENDARS).put(schedule, row),
-                () -> remove(tables, schedule));
-    }
-
-    public static void remove(Tables tables, long schedule) {
-        find(tables, schedule).ifPresent(_ -> tables.table(Schema.CALENDARS).remove(schedule));
+        if (calendar.isPresent()) {
+            tables.table(Schema.CALENDARS).put(schedule, calendar.get());
+        } else if (find(tables, schedule).isPresent()) {
+            tables.table(Schema.CALENDARS).remove(schedule);
+        }
     }
 
     public static Answer answer(TablesView tables, Query.ListCalendars q) {

@@ -1,12 +1,10 @@
 package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,10 +34,5 @@ public final class JobRule {
 
     public static Optional<JobRow> running(TablesView tables, long job, long epoch) {
         return tables.jobs().get(job).filter(row -> row.state().runningIn(epoch));
-    }
-
-    /** Returns the answer to a command that created or changed a job. */
-    public static Answer answer(TablesView tables, JobRow job) {
-        return new Answer.Jobs(List.of(job), tables.runners().rows(), List.of(), 0);
     }
 }

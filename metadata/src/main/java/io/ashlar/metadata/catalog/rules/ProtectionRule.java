@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.metadata.model.Schedule;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.JobRow;
@@ -20,7 +22,7 @@ public final class ProtectionRule {
 
     /** Returns the stores of a volume's protected schedules, and of those from selectors. */
     public static List<String> stores(TablesView tables, String volume) {
-        return jobs(tables, volume)
+        return VolumeSchedules.jobs(tables, ids(tables, List.of(volume))).stream()
                 .filter(job -> isAdministrators(tables, job))
                 .map(job -> job.task().store())
                 .toList();
@@ -57,18 +59,15 @@ public final class ProtectionRule {
     private static Stream<Long> changedBy(TablesView tables, Command command) {
         return switch (command) {
             case Command.RemoveJob c -> Stream.of(c.job());
-            case Command.SetCalendarSchedule c -> changedBy(tables, c.inUtc());
-            case Command.SetDrilledJob c -> changedBy(tables, c.job());
-            case Command.SetJob c ->
-                    c.volumes().stream()
-                            .flatMap(volume -> jobs(tables, volume))
-                            .filter(job -> job.task().store().equals(c.task().store()))
-                            .map(JobRow::id);
+            case Command.SetSchedule c ->
+                    VolumeSchedules.samePurpose(tables, ids(tables, c.volumes()), c.settings())
+                            .stream()
+                            .map(Schedule::id);
             default -> Stream.empty();
         };
     }
 
-    private static Stream<JobRow> jobs(TablesView tables, String volume) {
-        return VolumeSchedules.jobs(tables, tables.names().get(volume).stream().toList()).stream();
+    private static List<VolumeId> ids(TablesView tables, List<String> names) {
+        return names.stream().flatMap(name -> tables.names().get(name).stream()).toList();
     }
 }

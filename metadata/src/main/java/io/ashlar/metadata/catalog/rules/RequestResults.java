@@ -54,11 +54,9 @@ public final class RequestResults {
             case RETAINED_VOLUME ->
                     volume(tables, ids.getFirst(), row -> Views.hasName(tables, row));
             case SNAPSHOTS -> snapshots(tables, ids);
-            case SCHEDULE ->
-                    tables.schedules()
-                            .get(ids.getFirst())
-                            .map(row -> new Answer.Schedules(List.of(row)));
-            case JOB -> tables.jobs().get(ids.getFirst()).map(row -> JobRule.answer(tables, row));
+            case SCHEDULE, JOB ->
+                    VolumeSchedules.find(tables, ids.getFirst())
+                            .map(row -> VolumeSchedules.answer(tables, row));
         };
     }
 

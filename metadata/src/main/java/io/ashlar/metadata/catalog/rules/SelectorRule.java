@@ -1,9 +1,8 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.Assignment;
-import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
@@ -43,11 +42,7 @@ public final class SelectorRule {
                         .findFirst();
     }
 
-    public static boolean isDerived(TablesView tables, JobRow job) {
-        return assignment(tables, job.id(), job.volumes()).isPresent();
-    }
-
-    public static boolean isDerived(TablesView tables, ScheduleRow schedule) {
+    public static boolean isDerived(TablesView tables, Schedule schedule) {
         return assignment(tables, schedule.id(), schedule.volumes()).isPresent();
     }
 

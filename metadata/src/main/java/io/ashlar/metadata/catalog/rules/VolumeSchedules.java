@@ -1,5 +1,8 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.metadata.model.Schedule;
+import io.ashlar.metadata.api.Answer;
+import java.util.Optional;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.JobRow;
@@ -9,9 +12,7 @@ import io.ashlar.metadata.model.VolumeSchedule;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -30,33 +31,48 @@ public final class VolumeSchedules {
         return ids(tables, volumes).flatMap(id -> tables.schedules().get(id).stream()).toList();
     }
 
-    /** Returns all schedules of a volume by id, oldest first. */
-    public static Map<Long, AppliedSchedule> applied(TablesView tables, VolumeId volume) {
-        Map<Long, AppliedSchedule> all = new TreeMap<>();
-        for (JobRow job : jobs(tables, List.of(volume))) {
-            all.put(
-                    job.id(),
-                    new AppliedSchedule(
-                            ScheduleSettings.ofBackups(
-                                            job.recurrence(),
-                                            job.task(),
-                                            DrillRule.period(tables, job.id()))
-                                    .with(CalendarRule.find(tables, job.id())),
-                            SelectorRule.isDerived(tables, job),
-                            job.volumes().size() > 1,
-                            ProtectionRule.isProtected(tables, job.id())));
-        }
-        for (ScheduleRow row : snapshots(tables, List.of(volume))) {
-            all.put(
-                    row.id(),
-                    new AppliedSchedule(
-                            ScheduleSettings.ofSnapshots(row.recurrence(), row.keep())
-                                    .with(CalendarRule.find(tables, row.id())),
-                            SelectorRule.isDerived(tables, row),
-                            row.volumes().size() > 1,
-                            false));
-        }
-        return all;
+    /** Returns the schedules of any kind that include one of these volumes, oldest first. */
+    public static List<Schedule> all(TablesView tables, List<VolumeId> volumes) {
+        return ids(tables, volumes).flatMap(id -> find(tables, id).stream()).toList();
+    }
+
+    /** Returns the schedules that these volumes have for the purpose of these settings. */
+    public static List<Schedule> samePurpose(
+            TablesView tables, List<VolumeId> volumes, ScheduleSettings settings) {
+        return all(tables, volumes).stream()
+                .filter(row -> row.settings().purpose().equals(settings.purpose()))
+                .toList();
+    }
+
+    public static Optional<Schedule> find(TablesView tables, long id) {
+        return tables.jobs().get(id).map(Schedule.class::cast).or(() -> tables.schedules().get(id));
+    }
+
+    /** Returns all settings of a schedule, including those that its row lacks. */
+    public static ScheduleSettings settings(TablesView tables, Schedule row) {
+        return row.settings()
+                .with(CalendarRule.find(tables, row.id()))
+                .withDrills(DrillRule.period(tables, row.id()));
+    }
+
+    /** Returns the answer to a command that has set this schedule. */
+    public static Answer answer(TablesView tables, Schedule row) {
+        return switch (row) {
+            case ScheduleRow snapshots -> new Answer.Schedules(List.of(snapshots));
+            case JobRow job -> new Answer.Jobs(List.of(job), tables.runners().rows(), List.of(), 0);
+        };
+    }
+
+    /** Returns all schedules of a volume, oldest first. */
+    public static List<AppliedSchedule> applied(TablesView tables, VolumeId volume) {
+        return all(tables, List.of(volume)).stream()
+                .map(row ->
+                        new AppliedSchedule(
+                                settings(tables, row),
+                                SelectorRule.isDerived(tables, row),
+                                row.volumes().size() > 1,
+                                ProtectionRule.isProtected(tables, row.id())))
+                .toList();
     }
 
     private static Stream<Long> ids(TablesView tables, List<VolumeId> volumes) {

@@ -2,6 +2,8 @@ package io.ashlar.metadata.raft.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.metadata.model.ScheduleSettings;
+import java.util.Optional;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -28,10 +30,12 @@ class BackupSampleTest {
         catalog.submit(Cluster.createVolume("data", Cluster.GIB, 1));
         catalog.submit(Cluster.createVolume("scratch", Cluster.GIB, 1));
         catalog.submit(
-                new Command.SetJob(
+                new Command.SetSchedule(
                         List.of("data"),
-                        new Recurrence(Period.parse("1h"), 0),
-                        new BackupTask("/backups", "", BackupTask.Keep.ALL),
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(Period.parse("1h"), 0),
+                                new BackupTask("/backups", "", BackupTask.Keep.ALL),
+                                Optional.empty()),
                         HOUR));
         assertEquals(
                 Map.of("data", new BackupSample(7200, 3600, false, false)),

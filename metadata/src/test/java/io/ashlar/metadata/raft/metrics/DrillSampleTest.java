@@ -2,6 +2,8 @@ package io.ashlar.metadata.raft.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.metadata.model.ScheduleSettings;
+import java.util.Optional;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -28,12 +30,13 @@ class DrillSampleTest {
         catalog.ask(new Query.Heartbeat(Cluster.server(1), 1, Cluster.ABLE));
         catalog.submit(Cluster.createVolume("data", Cluster.GIB, 1));
         catalog.submit(
-                new Command.SetDrilledJob(
+                new Command.SetSchedule(
                         List.of("data"),
-                        new Recurrence(Period.parse("1h"), 0),
-                        new BackupTask("/backups", "", BackupTask.Keep.ALL),
-                        now,
-                        Period.parse("1d")));
+                        ScheduleSettings.ofBackups(
+                                new Recurrence(Period.parse("1h"), 0),
+                                new BackupTask("/backups", "", BackupTask.Keep.ALL),
+                                Optional.of(Period.parse("1d"))),
+                        now));
         long job = catalog.tables().jobs().rows().getFirst().id();
         assertEquals(
                 Map.of("data", new DrillSample(3 * 86_400, 86_400, false, true)),

@@ -233,7 +233,7 @@ final class Inheritance {
 
         if (settings.backup().isEmpty()) {
             cluster.submit(
-                    Command.setSchedule(List.of(volume), settings, 0), Answer.Schedules.class);
+                    new Command.SetSchedule(List.of(volume), settings, 0), Answer.Schedules.class);
         } else {
             new ScheduledBackups(cluster)
                     .set(List.of(volume), settings, schedule.restricted(), warnings);

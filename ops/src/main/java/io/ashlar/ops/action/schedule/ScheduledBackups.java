@@ -48,7 +48,7 @@ public final class ScheduledBackups {
             ScheduleSettings settings,
             boolean protect,
             Consumer<String> warnings) {
-        Command command = Command.setSchedule(volumes, settings, System.currentTimeMillis());
+        Command command = new Command.SetSchedule(volumes, settings, System.currentTimeMillis());
         // A new leader rejects the command until all servers have reported to it.
         Answer answer = metadata.submit(command);
         Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));

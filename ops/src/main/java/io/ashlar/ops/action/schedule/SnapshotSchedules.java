@@ -44,7 +44,7 @@ public final class SnapshotSchedules {
     }
 
     public SnapshotSchedulesReport set(List<String> volumes, ScheduleSettings settings) {
-        Command command = Command.setSchedule(volumes, settings, 0);
+        Command command = new Command.SetSchedule(volumes, settings, 0);
         List<ScheduleRow> rows = cluster.submit(command, Answer.Schedules.class).schedules();
         Map<VolumeId, String> names = cluster.names(rows.getFirst().volumes());
         return SnapshotSchedulesReport.of(cluster, names, rows);

@@ -245,8 +245,7 @@ final class AnswerRedaction {
         return new JobRow(
                 row.id(),
                 row.volumes(),
-                row.recurrence(),
-                task(row.task()),
+                row.settings().withBackup(this::task),
                 tenant ? state(row.state(), text) : row.state());
     }
 

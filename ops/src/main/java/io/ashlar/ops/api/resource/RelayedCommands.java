@@ -110,21 +110,19 @@ final class RelayedCommands {
     }
 
     private void allowSchedules() {
-        unchanged(CHANGE_VOLUMES, List.of(Command.SetSchedule.class, Command.RemoveSchedule.class));
+        unchanged(CHANGE_VOLUMES, List.of(Command.RemoveSchedule.class));
         unchanged(
                 CHANGE_CLUSTER,
                 List.of(Command.RemoveSelector.class, Command.ApplySelectors.class));
-        checked(Command.SetJob.class, this::schedule);
+
         checked(
-                Command.SetCalendarSchedule.class,
+                Command.SetSchedule.class,
                 c ->
-                        Command.setSchedule(
+                        new Command.SetSchedule(
                                 c.volumes(),
                                 c.settings().withBackup(this::task),
                                 System.currentTimeMillis()));
-        checked(
-                Command.SetDrilledJob.class,
-                c -> schedule(c.job()).withDrills(Optional.of(c.drillEvery())));
+
         checked(Command.RequestJob.class, c -> onOfferedStore(c.job(), c));
         checked(Command.RequestDrill.class, c -> onOfferedStore(c.job(), c));
         checked(Command.RemoveJob.class, c -> isAdmin() ? c : onOfferedStore(c.job(), c));
@@ -221,11 +219,6 @@ final class RelayedCommands {
         call.checkUserLabels(labels.keySet());
         labels.putAll(Policy.given(Optional.empty(), compression).toLabels());
         return labels;
-    }
-
-    private Command.SetJob schedule(Command.SetJob c) {
-        return new Command.SetJob(
-                c.volumes(), c.recurrence(), task(c.task()), System.currentTimeMillis());
     }
 
     /** A token names a store. A path or key script of its own would be opened by the runners. */

@@ -96,12 +96,12 @@ final class VolumeSchedules {
     }
 
     private void scheduleSnapshots(String volume, ScheduleSettings plan) {
-        cluster.submit(Command.setSchedule(List.of(volume), plan, 0), Answer.Schedules.class);
+        cluster.submit(new Command.SetSchedule(List.of(volume), plan, 0), Answer.Schedules.class);
     }
 
     private void scheduleBackups(String volume, ScheduleSettings plan) {
         cluster.submit(
-                Command.setSchedule(List.of(volume), plan, System.currentTimeMillis()),
+                new Command.SetSchedule(List.of(volume), plan, System.currentTimeMillis()),
                 Answer.Jobs.class);
     }
 

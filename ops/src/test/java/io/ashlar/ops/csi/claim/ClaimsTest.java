@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import tools.jackson.databind.JsonNode;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
@@ -223,7 +224,10 @@ class ClaimsTest {
         assertScheduled("pvc-whole");
         assertEquals(
                 Period.parse("1w"),
-                assertInstanceOf(Command.SetDrilledJob.class, commands.getLast()).drillEvery());
+                assertInstanceOf(Command.SetSchedule.class, commands.getLast())
+                        .settings()
+                        .drillEvery()
+                        .orElseThrow());
         int count = commands.size();
         assertEquals(4, count);
         for (int fault = 0; fault < 2 * count; fault++) {
@@ -364,7 +368,11 @@ class ClaimsTest {
         makeDeletionsFinal();
         create("1", claim("1", "", SCHEDULES));
         long schedule = snapshotSchedules(volume("pvc-1")).getFirst().id();
-        catalog.submit(new Command.SetSchedule(List.of("pvc-1"), Period.parse("1w"), 0, 4));
+        catalog.submit(
+                new Command.SetSchedule(
+                        List.of("pvc-1"),
+                        ScheduleSettings.ofSnapshots(new Recurrence(Period.parse("1w"), 0), 4),
+                        0));
         commands.clear();
         call("DeleteVolume", DeleteVolumeRequest.newBuilder().setVolumeId("pvc-1").build());
         assertEquals(

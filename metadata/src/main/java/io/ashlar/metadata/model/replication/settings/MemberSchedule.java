@@ -1,17 +1,16 @@
 package io.ashlar.metadata.model.replication.settings;
 
-import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.Recurrence;
+import java.util.Optional;
+import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.ScheduleCalendar;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
-import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * A snapshot schedule, as far as it concerns a replication group. It is sent between clusters.
+ * A snapshot schedule, as far as it concerns a replication group. Clusters exchange it as JSON, so
+ * the components are part of the API.
  *
  * @param volumes indexes in the group, in ascending order
  */
@@ -21,24 +20,19 @@ public record MemberSchedule(
         long atSeconds,
         int keep,
         Optional<ScheduleCalendar> calendar) {
-
     /** Copies the list. */
     public MemberSchedule {
         volumes = List.copyOf(volumes);
     }
 
-    public static MemberSchedule of(
-            ScheduleRow row, Optional<ScheduleCalendar> calendar, ReplicationRow group) {
+    public static MemberSchedule of(List<Integer> volumes, ScheduleSettings settings) {
+        Recurrence times = settings.recurrence();
         return new MemberSchedule(
-                row.volumes().stream()
-                        .map(group.volumes()::indexOf)
-                        .filter(index -> index >= 0)
-                        .sorted()
-                        .toList(),
-                row.every().seconds(),
-                row.atSeconds(),
-                row.keep(),
-                calendar);
+                volumes,
+                times.every().seconds(),
+                times.atSeconds(),
+                settings.keep(),
+                settings.calendar());
     }
 
     /** Whether a cluster can have only one of the two. */
