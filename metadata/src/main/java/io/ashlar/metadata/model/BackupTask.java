@@ -1,6 +1,8 @@
 package io.ashlar.metadata.model;
 
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.stream.Collectors;
 
 /**
  * The settings of a backup job. They contain no secret, because the tables can be exported as text.
@@ -21,8 +23,39 @@ public record BackupTask(String store, String keyFile, Keep keep) {
         public static final Keep ALL = new Keep(0, 0, 0, 0, 0);
 
         /** Whether one of the numbers is negative. */
-        public boolean isNegative() {
-            return IntStream.of(last, hourly, daily, weekly, monthly).anyMatch(count -> count < 0);
+        boolean isNegative() {
+            return rules().values().stream().anyMatch(count -> count < 0);
         }
+
+        /** Returns the number of each rule that is set, by the rule's name, finest first. */
+        private Map<String, Integer> rules() {
+            Map<String, Integer> rules = new LinkedHashMap<>();
+            rules.put("last", last);
+            rules.put("hourly", hourly);
+            rules.put("daily", daily);
+            rules.put("weekly", weekly);
+            rules.put("monthly", monthly);
+            rules.values().removeIf(count -> count == 0);
+            return rules;
+        }
+
+        /** Describes the policy, as in {@code 5 last, 12 monthly}. */
+        public String text() {
+            return equals(ALL)
+                    ? "all"
+                    : rules().entrySet().stream()
+                            .map(rule -> rule.getValue() + " " + rule.getKey())
+                            .collect(Collectors.joining(", "));
+        }
+    }
+
+    /** Returns the options with which a command line names the store and the retention. */
+    String toOptions() {
+        StringBuilder options = new StringBuilder(StoreReference.options(store, keyFile));
+        keep.rules()
+                .forEach((rule, count) ->
+                        options.append(rule.equals("last") ? " --keep " : " --keep-" + rule + " ")
+                                .append(count));
+        return options.toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import java.time.LocalTime;
 import io.ashlar.common.config.Period;
 import java.time.Duration;
 
@@ -34,6 +35,11 @@ public record Recurrence(Period every, long atSeconds) {
      */
     public boolean due(long last, long now) {
         return latest(now) > last || last - latest(now) > millis();
+    }
+
+    /** Returns {@code atSeconds} as {@code HH:MM}. */
+    public String timeOfDay() {
+        return LocalTime.ofSecondOfDay(atSeconds).toString();
     }
 
     /** The period in ms. */

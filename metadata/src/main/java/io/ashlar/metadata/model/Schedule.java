@@ -9,8 +9,8 @@ import java.util.stream.Stream;
  * table of its own, and all take their ids from one counter.
  *
  * <p>The calendar and the drill period are stored in further tables, so the rows of tables and
- * answers lack them. {@code VolumeSchedules.settings} adds them in the metadata group, and {@code
- * ScheduleCalendars} in a client.
+ * answers lack them. {@code VolumeSchedules.settings} adds them in the metadata group, and a client
+ * reads them with queries of their own.
  */
 public sealed interface Schedule permits ScheduleRow, JobRow {
 

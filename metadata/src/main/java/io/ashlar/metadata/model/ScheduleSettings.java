@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.config.ShellWord;
 import java.util.Locale;
 import io.ashlar.common.config.Period;
 import java.time.Duration;
@@ -123,6 +124,24 @@ public record ScheduleSettings(
     /** Whether a due time has passed since {@code last}. */
     public boolean due(long last, long now) {
         return calendar.orElse(ScheduleCalendar.DEFAULT).due(recurrence, last, now);
+    }
+
+    /** Returns the options with which a command line sets these settings. */
+    public String toOptions() {
+        Period every = recurrence.every();
+        return "--every "
+                + every
+                + (recurrence.atSeconds() == 0 ? "" : " --at " + recurrence.timeOfDay())
+                + calendar.map(local -> " --time-zone " + ShellWord.of(local.timeZone())).orElse("")
+                + weekday().map(day -> " --on " + day).orElse("")
+                + (keep == 0 ? "" : " --keep " + keep)
+                + backup.map(task -> " " + task.toOptions()).orElse("")
+                + drillEvery.map(period -> " --drill-every " + period).orElse("");
+    }
+
+    /** Returns the weekday of a schedule with a calendar, if all its runs are on that day. */
+    public Optional<String> weekday() {
+        return calendar.flatMap(local -> local.weekdayOf(recurrence.every()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.action.schedule.ScheduleChange;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.DnsCache;
 import io.ashlar.common.config.HostPort;
@@ -17,7 +18,6 @@ import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.action.VolumeExports;
-import io.ashlar.ops.action.schedule.SnapshotSchedules;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.cli.config.ConfigOption;
 import io.ashlar.ops.cli.config.LoginFile;
@@ -221,7 +221,7 @@ public final class Ashlar {
                 .registerConverter(OneDevice.class, strictly(DeviceOption::parse))
                 .registerConverter(Duration.class, strictly(Durations::parse))
                 .registerConverter(Period.class, strictly(Period::parse))
-                .registerConverter(LocalTime.class, strictly(SnapshotSchedules::time))
+                .registerConverter(LocalTime.class, strictly(ScheduleChange::parseTime))
                 .registerConverter(PeerAddress.class, strictly(PeerAddress::parse))
                 .registerConverter(PeerList.class, strictly(PeerList::parse))
                 .registerConverter(SnapshotName.class, strictly(VolumeExports::parseSnapshotName))

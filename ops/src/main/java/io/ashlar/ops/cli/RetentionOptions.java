@@ -37,8 +37,8 @@ final class RetentionOptions {
     private Optional<Integer> monthly = Optional.empty();
 
     /** Returns the options as a change of a schedule. */
-    ScheduleChange.Keep change() {
-        return new ScheduleChange.Keep(last, hourly, daily, weekly, monthly);
+    Optional<ScheduleChange.Retention> change() {
+        return Optional.of(new ScheduleChange.Retention(last, hourly, daily, weekly, monthly));
     }
 
     /** Empty if none of the options is given. */

@@ -1,12 +1,8 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.model.Labels;
-import io.ashlar.metadata.model.ScheduleSettings;
-import io.ashlar.ops.action.schedule.ScheduleChange;
+import io.ashlar.ops.action.schedule.Selection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +32,7 @@ final class ScheduleTarget {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    /** Returns the labels, or empty if volumes are named. */
-    Optional<Map<String, String>> labels() {
+    Selection selection() {
         if (volumes.isEmpty() == labels.isEmpty()) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),
@@ -45,21 +40,6 @@ final class ScheduleTarget {
                             ? "Missing required parameter: 'VOLUME', or --label"
                             : "name volumes or use --label, but not both");
         }
-        return Optional.of(LabelArguments.pairs(labels)).filter(_ -> volumes.isEmpty());
-    }
-
-    /** Returns the schedules or selectors that exist for the target. */
-    List<ScheduleSettings> current(MetadataClient cluster) {
-        return labels().map(given -> ScheduleChange.ofSelectors(cluster, given))
-                .orElseGet(() -> ScheduleChange.ofVolumes(cluster, volumes));
-    }
-
-    List<String> volumes() {
-        return volumes;
-    }
-
-    /** Returns the names or the labels, for a message. */
-    String text() {
-        return labels().map(Labels::text).orElseGet(() -> String.join(",", volumes));
+        return new Selection(volumes, LabelArguments.pairs(labels), Optional.empty());
     }
 }

@@ -1,23 +1,22 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.action.schedule.ScheduleRuns;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.ops.action.schedule.Selection;
+import java.util.function.BiConsumer;
+import io.ashlar.ops.action.schedule.Schedules;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.ops.action.NamedStores;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.action.schedule.ScheduleChange;
-import io.ashlar.ops.action.schedule.ScheduleSelectors;
-import io.ashlar.ops.action.schedule.ScheduledBackups;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Warnings;
-import io.ashlar.ops.report.Report;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -34,23 +33,14 @@ final class ScheduledBackupCommands {
     static List<Object> all(Session session, PrintWriter err) {
         return List.of(
                 new Schedule(session, new Warnings(session, err)),
-                new Schedules(session),
+                new ListAll(session),
                 new Unschedule(session),
                 new RunNow(session),
                 new Drill(session));
     }
 
-    /** Acts on the schedules of the target's volumes or labels, and prints the result. */
-    private static void apply(
-            Session session,
-            ScheduleTarget target,
-            BiFunction<ScheduledBackups, List<String>, Report> byVolumes,
-            BiFunction<ScheduleSelectors, Map<String, String>, Report> byLabels) {
-        Optional<Map<String, String>> labels = target.labels();
-        session.print(
-                labels.isPresent()
-                        ? byLabels.apply(ScheduleSelectors.ofBackups(session), labels.get())
-                        : byVolumes.apply(new ScheduledBackups(session), target.volumes()));
+    private static Schedules schedules(Session session) {
+        return new Schedules(session, ScheduleSettings.Kind.BACKUP);
     }
 
     @Command(
@@ -66,14 +56,7 @@ final class ScheduledBackupCommands {
 
         @Mixin private ScheduleTarget target = new ScheduleTarget();
 
-        @Option(
-                names = "--every",
-                required = true,
-                paramLabel = "PERIOD",
-                description = "The interval between backups, for example 15min, 1h, 1d or 1w.")
-        private Optional<Period> every = Optional.empty();
-
-        @Mixin private ScheduleTimeOptions time = new ScheduleTimeOptions();
+        @Mixin private ScheduleOptions options = new ScheduleOptions();
 
         @Option(
                 names = "--drill-every",
@@ -81,7 +64,7 @@ final class ScheduledBackupCommands {
                 converter = DrillsConverter.class,
                 description =
                         "Restores the newest backup to a temporary volume at this interval, for example 7d, and checks all its data.")
-        private Optional<ScheduleChange.Drills> drillEvery = Optional.empty();
+        private Optional<String> drillEvery = Optional.empty();
 
         @Mixin private StoreOptions store = new StoreOptions();
         @Mixin private RetentionOptions retention = new RetentionOptions();
@@ -96,20 +79,18 @@ final class ScheduledBackupCommands {
         @Override
         public void run() {
             BackupTask task = store.task(session, BackupTask.Keep.ALL);
+            Selection selection = target.selection();
+            Schedules all = schedules(session);
             ScheduleSettings settings =
-                    time.change(every.orElseThrow())
+                    options.change()
                             .ofBackups(
-                                    target.current(session), task, retention.change(), drillEvery);
+                                    all.current(selection), task, retention.change(), drillEvery);
             if (settings.backup().orElseThrow().keyFile().isEmpty()
-                    && new ScheduledBackups(session).encryptsTo(task.store())) {
+                    && all.encryptsTo(task.store())) {
                 warnings.accept(
                         "these backups will NOT be encrypted, although another schedule for this store has a key: was --key forgotten?");
             }
-            apply(
-                    session,
-                    target,
-                    (all, volumes) -> all.set(volumes, settings, true, warnings),
-                    (all, labels) -> all.set(labels, settings));
+            session.print(all.set(selection, settings, warnings));
             warnings.succeeded();
         }
     }
@@ -118,7 +99,7 @@ final class ScheduledBackupCommands {
             name = "schedules",
             description =
                     "Lists backup schedules, their last results, the runners and the selectors.")
-    static final class Schedules implements Runnable {
+    static final class ListAll implements Runnable {
         private final Session session;
 
         @Option(
@@ -127,22 +108,22 @@ final class ScheduledBackupCommands {
                 description = ScheduleTarget.LIST_FILTER)
         private List<String> labels = new ArrayList<>();
 
-        Schedules(Session session) {
+        ListAll(Session session) {
             this.session = session;
         }
 
         @Override
         public void run() {
-            session.print(
-                    ScheduleSelectors.ofBackups(session).report(LabelArguments.pairs(labels)));
+            session.print(schedules(session).report(LabelArguments.pairs(labels)));
         }
     }
 
-    static final class DrillsConverter implements ITypeConverter<ScheduleChange.Drills> {
+    /** Makes a malformed value a usage error. */
+    static final class DrillsConverter implements ITypeConverter<String> {
         @Override
-        public ScheduleChange.Drills convert(String text) {
+        public String convert(String text) {
             try {
-                return ScheduleChange.Drills.parse(text);
+                return ScheduleChange.parseDrills(text).map(Period::toString).orElse(text);
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(e.getMessage());
             }
@@ -150,7 +131,7 @@ final class ScheduledBackupCommands {
     }
 
     /** The arguments and options that select existing schedules. */
-    static final class Selection {
+    static final class Existing {
         @Mixin private ScheduleTarget target = new ScheduleTarget();
 
         @Option(
@@ -168,10 +149,13 @@ final class ScheduledBackupCommands {
                             NamedStores.resolve(new NamedStores(session).list(), word).location()));
         }
 
-        private Predicate<ScheduleSettings> matchesStore(Session session) {
-            Optional<String> location = location(session);
-            return settings ->
-                    location.stream().allMatch(settings.backup().orElseThrow().store()::equals);
+        Selection selection(Session session) {
+            return target.selection().limitedTo(location(session));
+        }
+
+        void request(Session session, BiConsumer<ScheduleRuns, List<JobRow>> work) {
+            session.print(
+                    new ScheduleRuns(session, session.newWait()).on(selection(session), work));
         }
     }
 
@@ -181,7 +165,7 @@ final class ScheduledBackupCommands {
                     "Removes the backup schedules of exactly these volumes or labels, and cancels their runs. The backups stay.")
     static final class Unschedule implements Runnable {
         private final Session session;
-        @Mixin private Selection which = new Selection();
+        @Mixin private Existing which = new Existing();
 
         Unschedule(Session session) {
             this.session = session;
@@ -189,11 +173,7 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            apply(
-                    session,
-                    which.target,
-                    (all, volumes) -> all.remove(volumes, which.location(session)),
-                    (all, labels) -> all.remove(labels, which.matchesStore(session), false));
+            session.print(schedules(session).remove(which.selection(session), false));
         }
     }
 
@@ -204,7 +184,7 @@ final class ScheduledBackupCommands {
                     "Runs the backup schedules of these volumes now, and waits for the result.")
     static final class RunNow implements Runnable {
         private final Session session;
-        @Mixin private Selection which = new Selection();
+        @Mixin private Existing which = new Existing();
 
         RunNow(Session session) {
             this.session = session;
@@ -212,11 +192,7 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            apply(
-                    session,
-                    which.target,
-                    (all, volumes) -> all.run(volumes, which.location(session), session.newWait()),
-                    (all, labels) -> all.run(labels, which.location(session), session.newWait()));
+            which.request(session, ScheduleRuns::backUp);
         }
     }
 
@@ -229,7 +205,7 @@ final class ScheduledBackupCommands {
             })
     static final class Drill implements Runnable {
         private final Session session;
-        @Mixin private Selection which = new Selection();
+        @Mixin private Existing which = new Existing();
 
         Drill(Session session) {
             this.session = session;
@@ -237,12 +213,7 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            apply(
-                    session,
-                    which.target,
-                    (all, volumes) ->
-                            all.drill(volumes, which.location(session), session.newWait()),
-                    (all, labels) -> all.drill(labels, which.location(session), session.newWait()));
+            which.request(session, ScheduleRuns::drill);
         }
     }
 }

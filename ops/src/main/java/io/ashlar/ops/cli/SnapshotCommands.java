@@ -1,5 +1,7 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.action.schedule.Selection;
+import io.ashlar.ops.action.schedule.Schedules;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
@@ -20,8 +22,6 @@ import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.action.rewrite.RewriteRequest;
 import io.ashlar.ops.action.rewrite.SnapshotRevert;
-import io.ashlar.ops.action.schedule.ScheduleSelectors;
-import io.ashlar.ops.action.schedule.SnapshotSchedules;
 import io.ashlar.ops.action.snapshot.LabelledSnapshots;
 import io.ashlar.ops.action.snapshot.SnapshotCreation;
 import io.ashlar.ops.action.snapshot.SnapshotDeletion;
@@ -195,28 +195,22 @@ final class SnapshotCommands {
             })
     void schedule(
             @Mixin ScheduleTarget target,
-            @Option(
-                            names = "--every",
-                            required = true,
-                            paramLabel = "PERIOD",
-                            description =
-                                    "The interval between snapshots, for example 15min, 1h, 1d or 1w.")
-                    Period every,
+            @Mixin ScheduleOptions options,
             @Option(
                             names = "--keep",
                             required = true,
                             paramLabel = "N",
                             description =
                                     "The number of snapshots to keep per volume. Older ones are deleted.")
-                    int keep,
-            @Mixin ScheduleTimeOptions time) {
-        ScheduleSettings settings = time.change(every).ofSnapshots(target.current(session), keep);
-        Optional<Map<String, String>> labels = target.labels();
-        if (labels.isEmpty()) {
-            session.print(new SnapshotSchedules(session).set(target.volumes(), settings));
-            return;
-        }
-        session.print(ScheduleSelectors.ofSnapshots(session).set(labels.get(), settings));
+                    int keep) {
+        Selection selection = target.selection();
+        ScheduleSettings settings =
+                options.change().ofSnapshots(schedules().current(selection), keep);
+        session.print(schedules().set(selection, settings, warnings));
+    }
+
+    private Schedules schedules() {
+        return new Schedules(session, ScheduleSettings.Kind.SNAPSHOT);
     }
 
     @Command(
@@ -230,8 +224,7 @@ final class SnapshotCommands {
                             description = ScheduleTarget.LIST_FILTER)
                     @Nullable List<String> labels) {
         session.print(
-                ScheduleSelectors.ofSnapshots(session)
-                        .report(LabelArguments.pairs(labels == null ? List.of() : labels)));
+                schedules().report(LabelArguments.pairs(labels == null ? List.of() : labels)));
     }
 
     @Command(
@@ -251,29 +244,17 @@ final class SnapshotCommands {
                             description = "Also deletes the snapshots that the schedules took.")
                     boolean snapshots,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
-        String all = target.text();
+        Selection selection = target.selection().limitedTo(every.map(Period::toString));
         if (snapshots
                 && !yes
                 && !confirmation.confirm(
-                        "Delete all scheduled snapshots of " + all + " permanently?")) {
+                        "Delete all scheduled snapshots of "
+                                + selection.text()
+                                + " permanently?")) {
             throw new StorageException(
                     ErrorCode.INVALID, "the schedules were not removed: the answer was not yes");
         }
-        Optional<Map<String, String>> labels = target.labels();
-        if (labels.isPresent()) {
-            session.print(
-                    ScheduleSelectors.ofSnapshots(session)
-                            .remove(
-                                    labels.get(),
-                                    settings ->
-                                            every.stream()
-                                                    .allMatch(
-                                                            settings.recurrence().every()::equals),
-                                    snapshots));
-            return;
-        }
-        new SnapshotSchedules(session).remove(target.volumes(), every, snapshots);
-        session.print(new DoneReport("unscheduled", all));
+        session.print(schedules().remove(selection, snapshots));
     }
 
     @Command(

@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
-import io.ashlar.metadata.api.ScheduleCalendars;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.ScheduledBackupsReport;
@@ -46,9 +45,7 @@ record BackupSummary(
         BackupSummary summary =
                 new BackupSummary(
                         ScheduledBackupsReport.of(
-                                names,
-                                new Answer.Jobs(shown, all.runners(), List.of(), now),
-                                ScheduleCalendars.ofJobs(metadata, shown)),
+                                metadata, names, all, shown, /* drills= */ List.of()),
                         shown.stream()
                                 .collect(Collectors.toMap(JobRow::id, job -> job.volumes().size())),
                         all.jobs().size(),

@@ -1,5 +1,14 @@
 package io.ashlar.ops.report;
 
+import java.util.Map;
+import io.ashlar.metadata.api.Answer;
+import java.util.stream.Stream;
+import java.util.HashMap;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.JobRow;
+import java.util.stream.Gatherers;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobState;
@@ -33,7 +42,10 @@ public record DrillReport(
         int failures,
         String failure) {
 
-    static DrillReport of(DrillRow row, List<String> volumes, String store, long now) {
+    /** The most schedules in one query. */
+    private static final int PAGE = 1000;
+
+    private static DrillReport of(DrillRow row, List<String> volumes, String store, long now) {
         JobState state = row.state();
         Optional<Long> good = Optional.of(state.succeededMillis()).filter(millis -> millis != 0);
         return new DrillReport(
@@ -65,11 +77,46 @@ public record DrillReport(
                 : "idle";
     }
 
-    String lastGoodText() {
-        return ageSeconds.map(age -> SnapshotsReport.age(age) + " ago").orElse("never");
+    /** Reads the drills of these schedules, given the names of their volumes. */
+    static List<DrillReport> read(
+            MetadataClient metadata, Map<VolumeId, String> names, List<JobRow> jobs, long now) {
+        Map<Long, DrillRow> rows = new HashMap<>();
+        jobs.stream()
+                .map(JobRow::id)
+                .gather(Gatherers.windowFixed(PAGE))
+                .flatMap(page ->
+                        metadata
+                                .ask(new Query.ListDrills(page), Answer.Drills.class)
+                                .drills()
+                                .stream())
+                .forEach(row -> rows.put(row.job(), row));
+        return jobs.stream()
+                .flatMap(job ->
+                        Stream.ofNullable(rows.get(job.id()))
+                                .map(row ->
+                                        of(
+                                                row,
+                                                ScheduleSummary.names(job, names),
+                                                job.task().store(),
+                                                now)))
+                .toList();
     }
 
-    String stateText() {
+    /** Returns the table that follows another report; empty if there are no drills. */
+    static String table(List<DrillReport> drills) {
+        TextTable table = new TextTable("RESTORE DRILLS", "STORE", "EVERY", "LAST GOOD", "STATE");
+        for (DrillReport drill : drills) {
+            table.row(
+                    String.join(",", drill.volumes),
+                    drill.store,
+                    drill.period.orElse("-"),
+                    drill.ageSeconds.map(age -> SnapshotsReport.age(age) + " ago").orElse("never"),
+                    drill.stateText());
+        }
+        return drills.isEmpty() ? "" : "\n\n" + table;
+    }
+
+    private String stateText() {
         return state
                 + runner.map(name -> " on " + name).orElse("")
                 + (overdue ? ", overdue" : "")

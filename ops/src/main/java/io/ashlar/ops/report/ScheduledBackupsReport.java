@@ -1,6 +1,9 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.common.config.Period;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.ScheduleCalendars;
@@ -11,9 +14,7 @@ import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.StoreReference;
-import java.time.LocalTime;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +24,16 @@ import java.util.stream.Collectors;
  * The backup schedules, oldest first, and the live runners.
  *
  * @param problems a warning if there are schedules but no runner
+ * @param drills the restore drills of those schedules that have any
+ * @param calendars the time zones and weekdays that are not the default, by schedule id
  */
 public record ScheduledBackupsReport(
-        List<Schedule> schedules, List<Runner> runners, List<Warning> problems) implements Report {
+        List<Entry> schedules,
+        List<Runner> runners,
+        List<Warning> problems,
+        List<DrillReport> drills,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Long, ScheduleCalendar> calendars)
+        implements Report {
 
     /**
      * One backup schedule.
@@ -34,8 +42,6 @@ public record ScheduledBackupsReport(
      * @param key the path of the key file on the runners, or {@code store:NAME} for a registered
      *     store
      * @param every the period in seconds
-     * @param period the period in human-readable form
-     * @param at the time of day, in the schedule's time zone, from which periods are counted
      * @param keep the retention; all its numbers are 0 if nothing is pruned
      * @param state one of {@code running}, {@code waiting} (for a runner), {@code retrying} and
      *     {@code idle}
@@ -47,14 +53,13 @@ public record ScheduledBackupsReport(
      * @param failures the number of consecutive failed runs
      * @param failure the error of the last run; empty if it succeeded
      */
-    public record Schedule(
+    public record Entry(
             long id,
             List<String> volumes,
             String store,
             Optional<String> key,
             long every,
-            String period,
-            String at,
+            @JsonUnwrapped ScheduleSummary settings,
             BackupTask.Keep keep,
             String state,
             Optional<String> runner,
@@ -65,41 +70,37 @@ public record ScheduledBackupsReport(
             int failures,
             String failure) {
 
-        private static Schedule of(
-                Map<VolumeId, String> names, JobRow job, long now, ScheduleCalendar calendar) {
+        private static Entry of(
+                Map<VolumeId, String> names, JobRow job, long now, ScheduleSettings settings) {
             JobState state = job.state();
             Optional<Long> good =
                     Optional.of(state.succeededMillis()).filter(millis -> millis != 0);
-            return new Schedule(
+            return new Entry(
                     job.id(),
-                    job.volumes().stream()
-                            .flatMap(id -> Optional.ofNullable(names.get(id)).stream())
-                            .toList(),
+                    ScheduleSummary.names(job, names),
                     job.task().store(),
                     Optional.of(job.task().keyFile()).filter(file -> !file.isEmpty()),
                     job.recurrence().every().seconds(),
-                    job.recurrence().every().toString(),
-                    LocalTime.ofSecondOfDay(job.recurrence().atSeconds()).toString(),
+                    ScheduleSummary.of(settings),
                     job.task().keep(),
-                    stateOf(job, now, calendar),
+                    stateOf(state, now, settings),
                     Optional.of(state.runnerName()).filter(_ -> state.running()),
                     good.map(LastBackup::time),
                     good.map(millis -> LastBackup.age(millis, now)),
                     job.overdue(now),
-                    LastBackup.time(calendar.next(job.recurrence(), now)),
+                    LastBackup.time(settings.next(now)),
                     state.failures(),
                     state.failure());
         }
 
-        private static String stateOf(JobRow job, long now, ScheduleCalendar calendar) {
-            JobState state = job.state();
+        private static String stateOf(JobState state, long now, ScheduleSettings settings) {
             if (state.running()) {
                 return "running";
             }
             if (state.failures() > 0 && !state.requested()) {
                 return "retrying";
             }
-            return state.requested() || calendar.due(job.recurrence(), state.startedMillis(), now)
+            return state.requested() || settings.due(state.startedMillis(), now)
                     ? "waiting"
                     : "idle";
         }
@@ -115,52 +116,61 @@ public record ScheduledBackupsReport(
     /** A backup runner that is registered with the metadata group. */
     public record Runner(String name, boolean busy) {}
 
-    /** Builds the report from the leader's answer and the volumes' names. */
-    public static ScheduledBackupsReport of(Map<VolumeId, String> names, Answer.Jobs answer) {
-        return of(names, answer, ScheduleCalendars.NONE);
+    /** Reports some of the schedules in the leader's answer, given the names of their volumes. */
+    public static ScheduledBackupsReport of(
+            MetadataClient metadata,
+            Map<VolumeId, String> names,
+            Answer.Jobs answer,
+            List<JobRow> shown) {
+        return of(
+                metadata,
+                names,
+                answer,
+                shown,
+                DrillReport.read(metadata, names, shown, LastBackup.now(answer)));
     }
 
-    /** Like {@link #of(Map, Answer.Jobs)}, for schedules that may have calendars. */
+    /** Reports these drills with the schedules, instead of reading theirs. */
     public static ScheduledBackupsReport of(
-            Map<VolumeId, String> names, Answer.Jobs answer, ScheduleCalendars calendars) {
+            MetadataClient metadata,
+            Map<VolumeId, String> names,
+            Answer.Jobs answer,
+            List<JobRow> shown,
+            List<DrillReport> drills) {
         long now = LastBackup.now(answer);
+        ScheduleCalendars calendars = ScheduleCalendars.read(metadata, shown);
         return new ScheduledBackupsReport(
-                answer.jobs().stream()
-                        .map(job -> Schedule.of(names, job, now, calendars.of(job.id())))
+                shown.stream()
+                        .map(job -> Entry.of(names, job, now, calendars.settings(job)))
                         .toList(),
                 RunnerRow.processes(answer.runners()).stream()
                         .map(row -> new Runner(row.name(), row.job() != 0))
                         .sorted(Comparator.comparing(Runner::name))
                         .toList(),
-                answer.runners().isEmpty() && !answer.jobs().isEmpty()
+                answer.runners().isEmpty() && !shown.isEmpty()
                         ? List.of(
                                 new Warning(
                                         ProblemKind.NO_RUNNER.id(),
                                         "",
                                         "no runner is alive, so no backup is made: start 'ashlar"
                                                 + " runner'"))
-                        : List.of());
+                        : List.of(),
+                drills,
+                calendars.bySchedule());
     }
 
     @Override
     public String text() {
-        return text(ScheduleCalendars.NONE);
-    }
 
-    String text(ScheduleCalendars calendars) {
         TextTable table =
                 new TextTable("VOLUMES", "STORE", "EVERY", "KEEP", "LAST GOOD", "NEXT", "STATE");
-        for (Schedule s : schedules) {
+        for (Entry s : schedules) {
             table.row(
                     String.join(",", s.volumes),
                     s.key.flatMap(StoreReference::name).orElse(s.store),
-                    s.period
-                            + calendars
-                                    .find(s.id)
-                                    .map(calendar ->
-                                            ", " + calendar.describe(new Period(s.every), s.at))
-                                    .orElse(""),
-                    keepText(s.keep),
+                    s.settings.period()
+                            + s.settings.localTime().map(time -> ", " + time).orElse(""),
+                    s.keep.text(),
                     s.ageSeconds.map(age -> SnapshotsReport.age(age) + " ago").orElse("never"),
                     s.next,
                     s.stateText());
@@ -169,21 +179,10 @@ public record ScheduledBackupsReport(
                 runners.stream()
                         .map(runner -> runner.name + (runner.busy ? " (busy)" : ""))
                         .collect(Collectors.joining(", "));
-        return table + "\nrunners: " + (alive.isEmpty() ? "none" : alive) + Warning.text(problems);
-    }
-
-    static String keepText(BackupTask.Keep keep) {
-        Map<String, Integer> rules = new LinkedHashMap<>();
-        rules.put("last", keep.last());
-        rules.put("hourly", keep.hourly());
-        rules.put("daily", keep.daily());
-        rules.put("weekly", keep.weekly());
-        rules.put("monthly", keep.monthly());
-        rules.values().removeIf(count -> count == 0);
-        return rules.isEmpty()
-                ? "all"
-                : rules.entrySet().stream()
-                        .map(rule -> rule.getValue() + " " + rule.getKey())
-                        .collect(Collectors.joining(", "));
+        return table
+                + "\nrunners: "
+                + (alive.isEmpty() ? "none" : alive)
+                + Warning.text(problems)
+                + DrillReport.table(drills);
     }
 }

@@ -6,11 +6,9 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorStatus;
-import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,8 +35,7 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
             long id,
             Map<String, String> labels,
             long every,
-            String period,
-            String at,
+            @JsonUnwrapped ScheduleSummary settings,
             Optional<ScheduleCalendar> calendar,
             Optional<Integer> keepSnapshots,
             Optional<String> store,
@@ -57,13 +54,12 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
         private static Selector of(
                 SelectorStatus status, List<Long> schedules, List<Warning> problems) {
             ScheduleSettings settings = status.row().settings();
-            Recurrence recurrence = settings.recurrence();
+
             return new Selector(
                     status.row().id(),
                     status.row().labels(),
-                    recurrence.every().seconds(),
-                    recurrence.every().toString(),
-                    LocalTime.ofSecondOfDay(recurrence.atSeconds()).toString(),
+                    settings.recurrence().every().seconds(),
+                    ScheduleSummary.of(settings),
                     settings.calendar(),
                     Optional.of(settings.keep()).filter(_ -> settings.backup().isEmpty()),
                     settings.backup().map(BackupTask::store),
@@ -82,15 +78,14 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
 
         private String scheduleText() {
             return "every "
-                    + period
-                    + calendar.map(local -> " (" + local.describe(new Period(every), at) + ")")
-                            .orElse("")
+                    + settings.period()
+                    + settings.localTime().map(time -> " (" + time + ")").orElse("")
                     + store.map(location -> " to " + location).orElse("")
                     + drillPeriod.map(drill -> ", drill every " + drill).orElse("");
         }
 
         private String keepText() {
-            return keep.map(ScheduledBackupsReport::keepText)
+            return keep.map(BackupTask.Keep::text)
                     .orElseGet(() -> keepSnapshots.orElseThrow().toString());
         }
 

@@ -1,5 +1,6 @@
 package io.ashlar.ops.runner;
 
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -13,7 +14,6 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.RunnerRow;
-import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.backup.BackupCreation;
@@ -181,10 +181,10 @@ final class BackupJob extends Task<JobRow, Command.EndJob> {
     private OptionalLong currentBackup(Destination store, VolumeId volume) {
         VolumeRow row =
                 calls.ask(new Query.ReadVolume(volume), Answer.Volume.class).view().volume();
-        ScheduleCalendar calendar =
-                calls.repeat(group -> ScheduleCalendars.ofJobs(group, List.of(job))).of(job.id());
+        ScheduleSettings settings =
+                calls.repeat(group -> ScheduleCalendars.read(group, List.of(job))).settings(job);
         return store.newestMillis(row).stream()
-                .filter(last -> !calendar.due(job.recurrence(), last, job.state().startedMillis()))
+                .filter(last -> !settings.due(last, job.state().startedMillis()))
                 .findAny();
     }
 

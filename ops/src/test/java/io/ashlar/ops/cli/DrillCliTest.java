@@ -5,14 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -22,24 +19,19 @@ class DrillCliTest extends CommandRunner {
     private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
     private final FaultyClient client = new FaultyClient(catalog);
 
-    /**
-     * The failure that the fake runner reports; empty for success, and absent if it runs no drills.
-     */
-    private Optional<String> outcome = Optional.of("");
+    /** The failure that the fake runner reports; empty for success. */
+    private String outcome = "";
 
     DrillCliTest() {
         connectTo(client);
         client.on(Command.RequestDrill.class).after(this::runDrill);
-        client.on(Query.class)
-                .before(_ -> catalog.pass(Duration.ofSeconds(outcome.isEmpty() ? 20 : 0)));
     }
 
     private void runDrill(Command.RequestDrill request, Answer answer) {
-        if (answer instanceof Answer.Done && outcome.isPresent()) {
+        if (answer instanceof Answer.Done) {
             DrillRun run = new DrillRun(request.job(), request.epoch() + 1, 1);
             catalog.submit(new Command.StartDrill(run));
-            catalog.submit(
-                    new Command.EndDrill(run, outcome.get(), outcome.get().contains("damaged")));
+            catalog.submit(new Command.EndDrill(run, outcome, outcome.contains("damaged")));
         }
     }
 
@@ -69,7 +61,7 @@ class DrillCliTest extends CommandRunner {
                 "RESTORE DRILLS STORE EVERY LAST GOOD STATE data /b 1w never waiting");
         assertFails("backup drill data", "no runner is alive");
         backUp();
-        outcome = Optional.of("a pack is damaged");
+        outcome = "a pack is damaged";
         assertFails(
                 "backup drill data",
                 "a pack is damaged; make a new backup with 'ashlar backup run data --store /b'");
@@ -87,7 +79,7 @@ class DrillCliTest extends CommandRunner {
 
         assertPrints("-o json backup schedules", "\"schedules\"");
         assertPrints("-o json volume show data", "\"drills\"");
-        outcome = Optional.of("");
+        outcome = "";
         assertPrints("backup drill data --store /b", "data /b 1w 0s ago idle");
         assertPrints("events", "the restore drill of volume data from /b succeeded");
         catalog.submit(new Command.SetLabels("data", Map.of("tier", "gold"), Set.of()));
@@ -106,11 +98,5 @@ class DrillCliTest extends CommandRunner {
                 "is not a period");
         run("backup schedule data --every 1d --store /b", true);
         assertFails("backup drill data --no-wait", "no backup to restore yet");
-        backUp();
-        outcome = Optional.empty();
-        assertFails("backup drill data", "runners of earlier releases run no drills");
-        client.actAsOlderLeader(Query.ListDrills.class);
-        assertFails("backup drill data", "need an upgraded cluster");
-        assertPrints("backup schedules", "data /b 1d");
     }
 }

@@ -183,13 +183,6 @@ class ScheduledBackupCliTest extends CommandRunner {
     }
 
     @Test
-    void anEarlierGroupShowsVolumesAndRefusesSchedules() {
-        refuseJobs(ErrorCode.WRONG_VERSION);
-        succeeds("volume show data", "data");
-        fails("need an upgraded cluster", "backup schedule data --every 1h --store /b");
-    }
-
-    @Test
     void volumeShowFailsRatherThanOmitBackupsThatItCouldNotRead() {
         refuseJobs(ErrorCode.IO);
         fails("query refused", "volume show data");

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.backup;
 
+import io.ashlar.ops.action.schedule.Schedules;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -16,7 +17,6 @@ import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.StoreLocation;
-import io.ashlar.ops.action.schedule.ScheduledBackups;
 import io.ashlar.ops.action.volume.CopyWarnings;
 import io.ashlar.ops.action.volume.DiskIdentities;
 import io.ashlar.ops.action.volume.VolumeSettingsChange;
@@ -230,14 +230,8 @@ final class Inheritance {
 
     private void set(String volume, AppliedSchedule schedule) {
         ScheduleSettings settings = schedule.settings();
-
-        if (settings.backup().isEmpty()) {
-            cluster.submit(
-                    new Command.SetSchedule(List.of(volume), settings, 0), Answer.Schedules.class);
-        } else {
-            new ScheduledBackups(cluster)
-                    .set(List.of(volume), settings, schedule.restricted(), warnings);
-        }
+        new Schedules(cluster, settings.kind())
+                .set(List.of(volume), settings, schedule.restricted(), warnings);
     }
 
     /**

@@ -1,45 +1,57 @@
 package io.ashlar.ops.action.schedule;
 
-import io.ashlar.metadata.api.MetadataClient;
+import java.time.format.DateTimeParseException;
+import io.ashlar.ops.action.Arguments;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import io.ashlar.ops.report.ScheduleSummary;
 import io.ashlar.common.config.Period;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleSettings;
-import io.ashlar.metadata.model.SelectorRow;
-import io.ashlar.metadata.model.SelectorStatus;
 import java.time.LocalTime;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
- * The times that a user gives for a new or existing schedule. Every setting that is omitted keeps
- * its value. The methods choose the existing schedule among the {@code current} ones.
+ * The settings that a user gives for a new or existing schedule of any kind, as text. Every setting
+ * that is omitted keeps its value. The command line and the API both parse them here, and the
+ * components are fields of the API's requests.
  */
 public record ScheduleChange(
-        Period every, Optional<LocalTime> at, Optional<String> timeZone, Optional<String> weekday) {
+        @JsonPropertyDescription(ScheduleSummary.PERIOD) String period,
+        @JsonPropertyDescription(ScheduleSummary.AT) Optional<String> at,
+        @JsonPropertyDescription(ScheduleSummary.TIME_ZONE) Optional<String> timeZone,
+        @JsonPropertyDescription(ScheduleSummary.WEEKDAY) Optional<String> weekday) {
 
-    /** The retention rules that a user gives. A count of 0 removes its rule. */
-    public record Keep(
-            Optional<Integer> last,
-            Optional<Integer> hourly,
+    /**
+     * The rules for the backups to keep. A backup is kept if any rule keeps it, and all are kept
+     * without a rule. In a change, a count of 0 removes its rule.
+     */
+    public record Retention(
+            @JsonPropertyDescription("Keeps the newest N backups.") Optional<Integer> last,
+            @JsonPropertyDescription(
+                            "Keeps the newest backup of each of the last N hours that have one.")
+                    Optional<Integer> hourly,
             Optional<Integer> daily,
             Optional<Integer> weekly,
             Optional<Integer> monthly) {
-        /** Changes no rule. */
-        public static final Keep UNCHANGED =
-                new Keep(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty());
 
-        BackupTask.Keep applyTo(BackupTask.Keep before) {
+        /** Returns the rules that are set. */
+        public static Retention of(BackupTask.Keep keep) {
+            return new Retention(
+                    rule(keep.last()),
+                    rule(keep.hourly()),
+                    rule(keep.daily()),
+                    rule(keep.weekly()),
+                    rule(keep.monthly()));
+        }
+
+        private static Optional<Integer> rule(int count) {
+            return Optional.of(count).filter(_ -> count > 0);
+        }
+
+        private BackupTask.Keep applyTo(BackupTask.Keep before) {
             return new BackupTask.Keep(
                     last.orElse(before.last()),
                     hourly.orElse(before.hourly()),
@@ -49,90 +61,87 @@ public record ScheduleChange(
         }
     }
 
-    /** The interval between restore drills; empty if they are off. */
-    public record Drills(Optional<Period> every) {
-        /** Parses a period or {@code off}, or throws {@link IllegalArgumentException}. */
-        public static Drills parse(String text) {
-            return new Drills(
-                    text.equals("off") ? Optional.empty() : Optional.of(Period.parse(text)));
+    /**
+     * Parses a time of day.
+     *
+     * @throws IllegalArgumentException if the text is malformed
+     */
+    public static LocalTime parseTime(String text) {
+        try {
+            return LocalTime.parse(text);
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a time of day; write for example 02:30", e);
         }
     }
 
-    /** Returns the settings of a snapshot schedule. */
+    /** Parses a period or {@code off}, or throws {@link IllegalArgumentException}. */
+    public static Optional<Period> parseDrills(String text) {
+        return text.equals("off") ? Optional.empty() : Optional.of(Period.parse(text));
+    }
+
+    /** Returns the settings of a snapshot schedule, given those that its volumes have now. */
     public ScheduleSettings ofSnapshots(List<ScheduleSettings> current, int keep) {
-        Optional<ScheduleSettings> before =
-                current.stream()
-                        .filter(row ->
-                                row.backup().isEmpty() && row.recurrence().every().equals(every))
-                        .findFirst();
-        return ScheduleSettings.ofSnapshots(recurrence(before), keep).with(calendar(before));
+        ScheduleSettings fresh = ScheduleSettings.ofSnapshots(midnight(), keep);
+        return withTimes(fresh, previous(current, fresh));
     }
 
     /**
-     * Returns the settings of a backup schedule.
+     * Returns the settings of a backup schedule, given those that its volumes have now.
      *
      * @param store the store and its key
+     * @param drills the interval between restore drills, or {@code off}
      */
     public ScheduleSettings ofBackups(
-            List<ScheduleSettings> current, BackupTask store, Keep keep, Optional<Drills> drills) {
-        Optional<ScheduleSettings> before =
-                current.stream()
-                        .filter(row ->
-                                row.backup()
-                                        .map(BackupTask::store)
-                                        .equals(Optional.of(store.store())))
-                        .findFirst();
-        BackupTask earlier = before.flatMap(ScheduleSettings::backup).orElse(store);
+            List<ScheduleSettings> current,
+            BackupTask store,
+            Optional<Retention> keep,
+            Optional<String> drills) {
+        ScheduleSettings before =
+                previous(current, ScheduleSettings.ofBackups(midnight(), store, Optional.empty()));
+        BackupTask earlier = before.backup().orElseThrow();
         BackupTask task =
                 new BackupTask(
                         store.store(),
                         store.keyFile().isEmpty() ? earlier.keyFile() : store.keyFile(),
-                        keep.applyTo(earlier.keep()));
+                        keep.map(rules -> rules.applyTo(earlier.keep())).orElse(earlier.keep()));
         Optional<Period> drillEvery =
-                drills.map(Drills::every).orElse(before.flatMap(ScheduleSettings::drillEvery));
-        return ScheduleSettings.ofBackups(recurrence(before), task, drillEvery)
-                .with(calendar(before));
+                drills.isPresent()
+                        ? Arguments.checked(() -> parseDrills(drills.get()))
+                        : before.drillEvery();
+        return withTimes(ScheduleSettings.ofBackups(midnight(), task, drillEvery), before);
     }
 
-    private Recurrence recurrence(Optional<ScheduleSettings> before) {
-        return new Recurrence(
-                every,
-                at.map(time -> (long) time.toSecondOfDay())
-                        .or(() -> before.map(row -> row.recurrence().atSeconds()))
-                        .orElse(0L));
+    private Recurrence midnight() {
+        return new Recurrence(Arguments.checked(() -> Period.parse(period)), 0);
     }
 
-    /** A zone or weekday ends if the new period cannot have one. */
-    private Optional<ScheduleCalendar> calendar(Optional<ScheduleSettings> before) {
+    /** Returns the current settings with the same purpose, or else the fresh ones. */
+    private static ScheduleSettings previous(
+            List<ScheduleSettings> current, ScheduleSettings fresh) {
+        return current.stream()
+                .filter(each -> each.purpose().equals(fresh.purpose()))
+                .findFirst()
+                .orElse(fresh);
+    }
+
+    /** Adds the settings that all kinds have to those of the task. */
+    private ScheduleSettings withTimes(ScheduleSettings task, ScheduleSettings before) {
+        Period every = task.recurrence().every();
+        long atSeconds =
+                Arguments.checked(() -> at.map(text -> (long) parseTime(text).toSecondOfDay()))
+                        .orElse(before.recurrence().atSeconds());
+        // A zone or weekday ends if the new period cannot have one.
         Optional<ScheduleCalendar> kept =
-                before.flatMap(ScheduleSettings::calendar)
-                        .filter(_ -> ScheduleCalendar.allows(every));
-        return ScheduleCalendar.parse(
-                every,
-                timeZone.or(() -> kept.map(ScheduleCalendar::timeZone)),
-                weekday.or(() -> kept.flatMap(calendar -> calendar.weekdayOf(every))));
-    }
-
-    /** Returns the schedules that a change for these volumes may concern. */
-    public static List<ScheduleSettings> ofVolumes(MetadataClient cluster, List<String> volumes) {
-        return volumes.stream()
-                .limit(1)
-                .flatMap(name -> cluster.findView(new Query.ShowVolume(name)).stream())
-                .flatMap(view -> cluster.schedulesOf(view.volume().id()).stream())
-                .map(AppliedSchedule::settings)
-                .toList();
-    }
-
-    /** Returns the settings of the selectors with exactly these labels. */
-    public static List<ScheduleSettings> ofSelectors(
-            MetadataClient cluster, Map<String, String> labels) {
-        return cluster
-                .ask(new Query.ListSelectors(false), Answer.Selectors.class)
-                .selectors()
-                .stream()
-                .map(SelectorStatus::row)
-                .filter(row -> row.labels().equals(labels))
-                .map(SelectorRow::settings)
-                .toList();
+                before.calendar().filter(_ -> ScheduleCalendar.allows(every));
+        return new ScheduleSettings(
+                new Recurrence(every, atSeconds),
+                task.keep(),
+                task.backup(),
+                task.drillEvery(),
+                ScheduleCalendar.parse(
+                        every,
+                        timeZone.or(() -> kept.map(ScheduleCalendar::timeZone)),
+                        weekday.or(() -> kept.flatMap(calendar -> calendar.weekdayOf(every)))));
     }
 }

@@ -2,14 +2,10 @@ package io.ashlar.ops.action.volume;
 
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.ShellWord;
-import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Labels;
-import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
-import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSettings;
-import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,43 +58,8 @@ public final class CopyWarnings {
     }
 
     public void schedule(ScheduleSettings settings, String reason) {
-        String kind = settings.backup().isPresent() ? "backup schedule" : "snapshot schedule";
-        Recurrence times = settings.recurrence();
-        warn(
-                "a " + kind,
-                reason,
-                "%s %s --every %s".formatted(kind, copy, times.every())
-                        + (times.atSeconds() == 0
-                                ? ""
-                                : " --at " + LocalTime.ofSecondOfDay(times.atSeconds()))
-                        + settings.calendar()
-                                .map(calendar ->
-                                        " --time-zone "
-                                                + ShellWord.of(calendar.timeZone())
-                                                + calendar.weekdayOf(times.every())
-                                                        .map(day -> " --on " + day)
-                                                        .orElse(""))
-                                .orElse("")
-                        + count("--keep", settings.keep())
-                        + settings.backup().map(CopyWarnings::arguments).orElse("")
-                        + settings.drillEvery()
-                                .map(period -> " --drill-every " + period)
-                                .orElse(""));
-    }
-
-    private static String arguments(BackupTask task) {
-        BackupTask.Keep keep = task.keep();
-        return " "
-                + StoreReference.options(task.store(), task.keyFile())
-                + count("--keep", keep.last())
-                + count("--keep-hourly", keep.hourly())
-                + count("--keep-daily", keep.daily())
-                + count("--keep-weekly", keep.weekly())
-                + count("--keep-monthly", keep.monthly());
-    }
-
-    private static String count(String option, int count) {
-        return count == 0 ? "" : " " + option + " " + count;
+        String kind = settings.kind().word() + " schedule";
+        warn("a " + kind, reason, kind + " " + copy + " " + settings.toOptions());
     }
 
     private void warn(String what, String reason, String command) {

@@ -1,38 +1,36 @@
 package io.ashlar.ops.api.resource;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.ashlar.ops.action.schedule.ScheduleRuns;
+import io.ashlar.metadata.model.Schedule;
+import java.util.function.Function;
+import io.ashlar.ops.report.ScheduleSummary;
+import io.ashlar.ops.action.schedule.Selection;
+import io.ashlar.ops.action.schedule.Schedules;
+import io.ashlar.metadata.model.ScheduleSettings.Kind;
+import io.ashlar.ops.action.schedule.ScheduleChange.Retention;
 import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
 import static io.ashlar.ops.api.route.Access.READ;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.metadata.model.ScheduleCalendar;
-import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
-import io.ashlar.ops.action.Arguments;
-import io.ashlar.ops.action.schedule.DrillRequests;
 import io.ashlar.ops.action.schedule.ScheduleChange;
-import io.ashlar.ops.action.schedule.ScheduledBackups;
-import io.ashlar.ops.action.schedule.SnapshotSchedules;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.cluster.Wait;
-import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import io.ashlar.ops.report.SchedulesReport;
-import io.ashlar.ops.report.SnapshotSchedulesReport;
 import io.ashlar.ops.report.TextForm;
 import java.util.Collections;
 import java.util.List;
@@ -52,32 +50,20 @@ final class ScheduleRoutes {
 
     private static final String SNAPSHOTS = "/v1/snapshot-schedules";
     private static final String BACKUPS = "/v1/backup-schedules";
-    static final String PERIOD = "The interval, such as `15min`, `1h`, `1d` or `1w`.";
-    static final String AT =
-            "The time of day in `timeZone` from which periods are counted, as `HH:MM`.";
-    static final String TIME_ZONE =
-            "A time zone such as `Europe/Berlin`, for a period of at least `3h`. UTC if absent.";
-    static final String WEEKDAY =
-            "A weekday such as `sunday`, for a period of whole weeks. Monday if absent.";
+
     private static final String NEXT = "The next due time.";
     private static final String FAILURE = "The error of the last run, if it had one.";
 
     record NewSnapshotSchedule(
             @JsonPropertyDescription("They are captured at one instant.") List<String> volumes,
-            @JsonPropertyDescription(PERIOD) String period,
-            @JsonPropertyDescription(AT) Optional<String> at,
-            @JsonPropertyDescription(TIME_ZONE) Optional<String> timeZone,
-            @JsonPropertyDescription(WEEKDAY) Optional<String> weekday,
+            @JsonUnwrapped ScheduleChange change,
             @JsonPropertyDescription("The number of snapshots to keep for each volume.")
                     int keep) {}
 
     record SnapshotSchedule(
             long id,
             List<String> volumes,
-            @JsonPropertyDescription(PERIOD) String period,
-            @JsonPropertyDescription(AT) String at,
-            @JsonPropertyDescription(TIME_ZONE) Optional<String> timeZone,
-            @JsonPropertyDescription(WEEKDAY) Optional<String> weekday,
+            @JsonUnwrapped ScheduleSummary settings,
             int keep,
             @JsonPropertyDescription(NEXT) @TextForm(time = true) String next,
             @JsonPropertyDescription(FAILURE) Optional<String> failure)
@@ -86,62 +72,12 @@ final class ScheduleRoutes {
         public String location() {
             return SNAPSHOTS + "/" + id;
         }
-
-        static SnapshotSchedule of(SnapshotSchedulesReport report) {
-            SchedulesReport.Schedule row = report.report().schedules().getFirst();
-            Optional<ScheduleCalendar> calendar =
-                    Optional.ofNullable(report.calendars().get(row.id()));
-            return new SnapshotSchedule(
-                    row.id(),
-                    row.volumes(),
-                    row.period(),
-                    row.at(),
-                    calendar.map(ScheduleCalendar::timeZone),
-                    calendar.flatMap(local -> local.weekdayOf(new Period(row.every()))),
-                    row.keep(),
-                    row.next(),
-                    nonEmpty(row.failure()));
-        }
-    }
-
-    /** A backup is kept if any rule keeps it. Without a rule, all are kept. */
-    record Retention(
-            @JsonPropertyDescription("Keeps the newest N backups.") Optional<Integer> last,
-            @JsonPropertyDescription(
-                            "Keeps the newest backup of each of the last N hours that have one.")
-                    Optional<Integer> hourly,
-            Optional<Integer> daily,
-            Optional<Integer> weekly,
-            Optional<Integer> monthly) {
-
-        static Retention of(BackupTask.Keep keep) {
-            return new Retention(
-                    rule(keep.last()),
-                    rule(keep.hourly()),
-                    rule(keep.daily()),
-                    rule(keep.weekly()),
-                    rule(keep.monthly()));
-        }
-
-        private static Optional<Integer> rule(int count) {
-            return Optional.of(count).filter(_ -> count > 0);
-        }
-
-        static ScheduleChange.Keep change(Optional<Retention> given) {
-            return given.map(keep ->
-                            new ScheduleChange.Keep(
-                                    keep.last, keep.hourly, keep.daily, keep.weekly, keep.monthly))
-                    .orElse(ScheduleChange.Keep.UNCHANGED);
-        }
     }
 
     record NewBackupSchedule(
             @JsonPropertyDescription("They are captured at one instant.") List<String> volumes,
             @JsonPropertyDescription("The name of a backup store.") String store,
-            @JsonPropertyDescription(PERIOD) String period,
-            @JsonPropertyDescription(AT) Optional<String> at,
-            @JsonPropertyDescription(TIME_ZONE) Optional<String> timeZone,
-            @JsonPropertyDescription(WEEKDAY) Optional<String> weekday,
+            @JsonUnwrapped ScheduleChange change,
             Optional<Retention> keep,
             @JsonPropertyDescription("The interval between restore drills, such as `7d`.")
                     Optional<String> drillPeriod) {}
@@ -151,10 +87,7 @@ final class ScheduleRoutes {
             List<String> volumes,
             @JsonPropertyDescription("Absent if this API instance does not know the store.")
                     Optional<String> store,
-            @JsonPropertyDescription(PERIOD) String period,
-            @JsonPropertyDescription(AT) String at,
-            @JsonPropertyDescription(TIME_ZONE) Optional<String> timeZone,
-            @JsonPropertyDescription(WEEKDAY) Optional<String> weekday,
+            @JsonUnwrapped ScheduleSummary settings,
             Retention keep,
             @JsonPropertyDescription("`idle`, `waiting`, `running` or `retrying`.") String state,
             @JsonPropertyDescription("The time of the last good backup.") @TextForm(time = true)
@@ -224,12 +157,7 @@ final class ScheduleRoutes {
                                 "unscheduleSnapshots",
                                 CHANGE_VOLUMES,
                                 "Removes a snapshot schedule. Its snapshots stay.")
-                        .performs(call ->
-                                call.cluster()
-                                        .submit(
-                                                new Command.RemoveSchedule(
-                                                        call.number("schedule"), false),
-                                                Answer.Done.class)),
+                        .performs(call -> snapshots(call).remove(call.number("schedule"), false)),
                 Route.of("GET " + BACKUPS, "listBackupSchedules", READ, "Lists backup schedules.")
                         .lists(BackupSchedule.class, this::listBackupSchedules),
                 Route.of(
@@ -259,13 +187,13 @@ final class ScheduleRoutes {
                                 "runBackupSchedule",
                                 CHANGE_VOLUMES,
                                 "Runs a backup schedule now.")
-                        .answers(202, Job.class, this::run),
+                        .answers(202, Job.class, call -> start(call, ScheduleRuns::backUp)),
                 Route.of(
                                 "POST " + BACKUPS + "/{schedule}/drill",
                                 "drillBackupSchedule",
                                 CHANGE_VOLUMES,
                                 "Restores the schedule's newest backups to temporary volumes now, and checks their data.")
-                        .answers(202, Job.class, this::drill));
+                        .answers(202, Job.class, call -> start(call, ScheduleRuns::drill)));
     }
 
     /** Returns the names of a schedule's volumes, or empty if the token may not see them all. */
@@ -277,41 +205,69 @@ final class ScheduleRoutes {
     private static Page<SnapshotSchedule> listSnapshotSchedules(Call call) {
         return call.paging()
                 .of(
-                        snapshotRows(call),
+                        snapshots(call).all(),
                         row -> Paging.key(row.id()),
                         row -> snapshotSchedule(call, row));
     }
 
     private static SnapshotSchedule showSnapshotSchedule(Call call) {
         long id = call.number("schedule");
-        return snapshotRows(call).stream()
+        return snapshots(call).all().stream()
                 .filter(row -> row.id() == id)
                 .findFirst()
                 .flatMap(row -> snapshotSchedule(call, row))
                 .orElseThrow(() -> call.notFound("schedule"));
     }
 
-    private static List<ScheduleRow> snapshotRows(Call call) {
-        return call.cluster().ask(new Query.ListSchedules(), Answer.Schedules.class).schedules();
+    private static Schedules snapshots(Call call) {
+        return new Schedules(call.cluster(), Kind.SNAPSHOT);
     }
 
-    private static Optional<SnapshotSchedule> snapshotSchedule(Call call, ScheduleRow row) {
-        return visible(call, row.volumes())
+    private static Schedules backups(Call call) {
+        return new Schedules(call.cluster(), Kind.BACKUP);
+    }
+
+    private static Optional<SnapshotSchedule> snapshotSchedule(Call call, Schedule schedule) {
+        return visible(call, schedule.volumes())
                 .map(names ->
-                        SnapshotSchedule.of(
-                                SnapshotSchedulesReport.of(call.cluster(), names, List.of(row))));
+                        SchedulesReport.of(call.cluster(), names, List.of(schedule))
+                                .schedules()
+                                .getFirst())
+                .map(row ->
+                        new SnapshotSchedule(
+                                row.id(),
+                                row.volumes(),
+                                row.settings(),
+                                row.keep(),
+                                row.next(),
+                                nonEmpty(row.failure())));
     }
 
     private static SnapshotSchedule scheduleSnapshots(Call call, NewSnapshotSchedule wanted) {
-        List<String> volumes = wanted.volumes.stream().map(call::volume).toList();
-        return SnapshotSchedule.of(
-                new SnapshotSchedules(call.cluster())
-                        .set(
-                                volumes,
-                                change(wanted.period, wanted.at, wanted.timeZone, wanted.weekday)
-                                        .ofSnapshots(
-                                                ScheduleChange.ofVolumes(call.cluster(), volumes),
-                                                wanted.keep)));
+        Schedule row =
+                set(
+                        call,
+                        snapshots(call),
+                        wanted.volumes,
+                        current -> wanted.change.ofSnapshots(current, wanted.keep));
+        return snapshotSchedule(call, row).orElseThrow(ScheduleRoutes::removed);
+    }
+
+    private static Schedule set(
+            Call call,
+            Schedules schedules,
+            List<String> names,
+            Function<List<ScheduleSettings>, ScheduleSettings> change) {
+        List<String> volumes = names.stream().map(call::volume).toList();
+        return schedules.set(
+                volumes,
+                change.apply(schedules.current(Selection.named(volumes))),
+                call.token().role() == Role.ADMIN,
+                LOG::warn);
+    }
+
+    private static StorageException removed() {
+        return new StorageException(ErrorCode.CONFLICT, "the schedule was removed meanwhile");
     }
 
     private static Answer.Jobs backupJobs(Call call) {
@@ -340,48 +296,45 @@ final class ScheduleRoutes {
 
     private Optional<BackupSchedule> backupSchedule(
             Call call, OfferedStores stores, Answer.Jobs all, JobRow row) {
-        Answer.Jobs one = new Answer.Jobs(List.of(row), all.runners(), List.of(), all.nowMillis());
+
         return visible(call, row.volumes())
-                .map(names -> first(stores, DrillsReport.ofSchedules(call.cluster(), names, one)));
+                .map(names ->
+                        first(
+                                stores,
+                                ScheduledBackupsReport.of(
+                                        call.cluster(), names, all, List.of(row))));
     }
 
     private BackupSchedule scheduleBackups(Call call, NewBackupSchedule wanted) {
-        List<String> volumes = wanted.volumes.stream().map(call::volume).toList();
-
         OfferedStores stores = settings.offered(call);
-        ScheduleSettings schedule =
-                change(wanted.period, wanted.at, wanted.timeZone, wanted.weekday)
-                        .ofBackups(
-                                ScheduleChange.ofVolumes(call.cluster(), volumes),
-                                stores.named(wanted.store).task(BackupTask.Keep.ALL),
-                                Retention.change(wanted.keep),
-                                wanted.drillPeriod.map(ScheduleRoutes::drills));
-        return first(
-                stores,
-                new ScheduledBackups(call.cluster())
-                        .set(volumes, schedule, call.token().role() == Role.ADMIN, LOG::warn));
+        long id =
+                set(
+                                call,
+                                backups(call),
+                                wanted.volumes,
+                                current ->
+                                        wanted.change.ofBackups(
+                                                current,
+                                                stores.named(wanted.store)
+                                                        .task(BackupTask.Keep.ALL),
+                                                wanted.keep,
+                                                wanted.drillPeriod))
+                        .id();
+        return first(stores, backups(call).reportBackups(row -> row.id() == id, Map.of()));
     }
 
-    private BackupSchedule first(
-            OfferedStores stores, DrillsReport<ScheduledBackupsReport> report) {
-        ScheduledBackupsReport.Schedule row =
-                report.report().schedules().stream()
-                        .findFirst()
-                        .orElseThrow(() ->
-                                new StorageException(
-                                        ErrorCode.CONFLICT, "the schedule was removed meanwhile"));
+    private BackupSchedule first(OfferedStores stores, ScheduledBackupsReport report) {
+        ScheduledBackupsReport.Entry row =
+                report.schedules().stream().findFirst().orElseThrow(ScheduleRoutes::removed);
         Optional<String> store = stores.nameAt(row.store());
-        Optional<ScheduleCalendar> calendar = Optional.ofNullable(report.calendars().get(row.id()));
+
         UnaryOperator<String> shown =
                 text -> store.isPresent() ? redaction.apply(text) : "see 'ashlar backup schedules'";
         return new BackupSchedule(
                 row.id(),
                 row.volumes(),
                 store,
-                row.period(),
-                row.at(),
-                calendar.map(ScheduleCalendar::timeZone),
-                calendar.flatMap(local -> local.weekdayOf(new Period(row.every()))),
+                row.settings(),
                 Retention.of(row.keep()),
                 row.state(),
                 row.lastGood(),
@@ -399,26 +352,13 @@ final class ScheduleRoutes {
                                         nonEmpty(drill.failure()).map(shown))));
     }
 
-    private Job run(Call call) {
-        return start(
-                call,
-                (cluster, row) ->
-                        new ScheduledBackups(cluster).run(List.of(row), Wait.unlimited()));
-    }
-
-    private Job drill(Call call) {
-        return start(
-                call,
-                (cluster, row) -> new DrillRequests(cluster).run(List.of(row), Wait.unlimited()));
-    }
-
     private void unscheduleBackups(Call call) {
         long id = call.number("schedule");
         if (call.token().role() != Role.ADMIN) {
             // The metadata group answers for a schedule that is gone or belongs to another tenant.
             checkStore(call, settings, id);
         }
-        call.cluster().submit(new Command.RemoveJob(id), Answer.Done.class);
+        backups(call).remove(id, false);
     }
 
     /** Refuses a schedule that the token sees, if this instance does not offer its store. */
@@ -442,7 +382,7 @@ final class ScheduleRoutes {
     }
 
     /** Starts a job that works on the backup schedule in the path. */
-    private Job start(Call call, BiConsumer<MetadataClient, JobRow> work) {
+    private Job start(Call call, BiConsumer<ScheduleRuns, List<JobRow>> work) {
         long id = call.number("schedule");
         Optional<JobRow> found = backupJob(call, id);
         Map<VolumeId, String> names =
@@ -455,23 +395,11 @@ final class ScheduleRoutes {
                 call,
                 Collections.min(names.values()),
                 job -> {
-                    work.accept(job.cluster(), found.orElseThrow());
+                    work.accept(
+                            new ScheduleRuns(job.cluster(), Wait.unlimited()),
+                            List.of(found.orElseThrow()));
                     return JobResult.NONE;
                 });
-    }
-
-    static ScheduleChange change(
-            String period,
-            Optional<String> at,
-            Optional<String> timeZone,
-            Optional<String> weekday) {
-        return Arguments.checked(() ->
-                new ScheduleChange(
-                        Period.parse(period), at.map(SnapshotSchedules::time), timeZone, weekday));
-    }
-
-    static ScheduleChange.Drills drills(String text) {
-        return Arguments.checked(() -> ScheduleChange.Drills.parse(text));
     }
 
     private static Optional<String> nonEmpty(String text) {

@@ -1,5 +1,13 @@
 package io.ashlar.ops.api.resource;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.ashlar.ops.action.schedule.ScheduleRuns;
+import java.util.ArrayList;
+import io.ashlar.ops.report.ScheduleSummary;
+import io.ashlar.ops.action.schedule.Selection;
+import io.ashlar.ops.action.schedule.Schedules;
+import io.ashlar.metadata.model.ScheduleSettings.Kind;
+import io.ashlar.ops.action.schedule.ScheduleChange.Retention;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
@@ -7,7 +15,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupTask;
-import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.SelectorStatus;
@@ -16,11 +23,9 @@ import io.ashlar.ops.action.schedule.ScheduleSelectors;
 import io.ashlar.ops.api.route.Access;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Located;
-import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.cluster.Wait;
-import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,19 +70,13 @@ final class SelectorRoutes {
 
     record NewSnapshotSelector(
             @JsonPropertyDescription(LABELS) Map<String, String> labels,
-            @JsonPropertyDescription(ScheduleRoutes.PERIOD) String period,
-            @JsonPropertyDescription(ScheduleRoutes.AT) Optional<String> at,
-            @JsonPropertyDescription(ScheduleRoutes.TIME_ZONE) Optional<String> timeZone,
-            @JsonPropertyDescription(ScheduleRoutes.WEEKDAY) Optional<String> weekday,
+            @JsonUnwrapped ScheduleChange change,
             @JsonPropertyDescription(KEEP) int keep) {}
 
     record SnapshotSelector(
             long id,
             @JsonPropertyDescription(LABELS) Map<String, String> labels,
-            @JsonPropertyDescription(ScheduleRoutes.PERIOD) String period,
-            @JsonPropertyDescription(ScheduleRoutes.AT) String at,
-            @JsonPropertyDescription(ScheduleRoutes.TIME_ZONE) Optional<String> timeZone,
-            @JsonPropertyDescription(ScheduleRoutes.WEEKDAY) Optional<String> weekday,
+            @JsonUnwrapped ScheduleSummary settings,
             @JsonPropertyDescription(KEEP) int keep,
             SelectorVolumes volumes)
             implements Located {
@@ -85,16 +84,23 @@ final class SelectorRoutes {
         public String location() {
             return SNAPSHOTS + "/" + id;
         }
+
+        static SnapshotSelector of(SelectorStatus status) {
+            SelectorRow row = status.row();
+            return new SnapshotSelector(
+                    row.id(),
+                    row.labels(),
+                    ScheduleSummary.of(row.settings()),
+                    row.settings().keep(),
+                    SelectorVolumes.of(status));
+        }
     }
 
     record NewBackupSelector(
             @JsonPropertyDescription(LABELS) Map<String, String> labels,
             @JsonPropertyDescription("The name of a backup store.") String store,
-            @JsonPropertyDescription(ScheduleRoutes.PERIOD) String period,
-            @JsonPropertyDescription(ScheduleRoutes.AT) Optional<String> at,
-            @JsonPropertyDescription(ScheduleRoutes.TIME_ZONE) Optional<String> timeZone,
-            @JsonPropertyDescription(ScheduleRoutes.WEEKDAY) Optional<String> weekday,
-            Optional<ScheduleRoutes.Retention> keep,
+            @JsonUnwrapped ScheduleChange change,
+            Optional<Retention> keep,
             @JsonPropertyDescription(DRILL_PERIOD) Optional<String> drillPeriod) {}
 
     record BackupSelector(
@@ -102,17 +108,27 @@ final class SelectorRoutes {
             @JsonPropertyDescription(LABELS) Map<String, String> labels,
             @JsonPropertyDescription("Absent if this API instance does not know the store.")
                     Optional<String> store,
-            @JsonPropertyDescription(ScheduleRoutes.PERIOD) String period,
-            @JsonPropertyDescription(ScheduleRoutes.AT) String at,
-            @JsonPropertyDescription(ScheduleRoutes.TIME_ZONE) Optional<String> timeZone,
-            @JsonPropertyDescription(ScheduleRoutes.WEEKDAY) Optional<String> weekday,
-            ScheduleRoutes.Retention keep,
+            @JsonUnwrapped ScheduleSummary settings,
+            Retention keep,
             @JsonPropertyDescription(DRILL_PERIOD) Optional<String> drillPeriod,
             SelectorVolumes volumes)
             implements Located {
         @Override
         public String location() {
             return BACKUPS + "/" + id;
+        }
+
+        static BackupSelector of(OfferedStores stores, SelectorStatus status) {
+            SelectorRow row = status.row();
+            BackupTask task = row.settings().backup().orElseThrow();
+            return new BackupSelector(
+                    row.id(),
+                    row.labels(),
+                    stores.nameAt(task.store()),
+                    ScheduleSummary.of(row.settings()),
+                    Retention.of(task.keep()),
+                    row.settings().drillEvery().map(Period::toString),
+                    SelectorVolumes.of(status));
         }
     }
 
@@ -125,19 +141,10 @@ final class SelectorRoutes {
     }
 
     List<Route> routes() {
-        return List.of(
-                Route.of(
-                                "GET " + SNAPSHOTS,
-                                "listSnapshotSelectors",
-                                Access.READ_CLUSTER,
-                                "Lists the selectors of snapshot schedules.")
-                        .lists(
-                                SnapshotSelector.class,
-                                call ->
-                                        page(
-                                                call,
-                                                snapshots(call),
-                                                SelectorRoutes::snapshotSelector)),
+        List<Route> routes = new ArrayList<>();
+        routes.addAll(
+                readAndRemove(Kind.SNAPSHOT, SnapshotSelector.class, _ -> SnapshotSelector::of));
+        routes.add(
                 Route.of(
                                 "POST " + SNAPSHOTS,
                                 "setSnapshotSelector",
@@ -147,28 +154,16 @@ final class SelectorRoutes {
                                 201,
                                 NewSnapshotSelector.class,
                                 SnapshotSelector.class,
-                                SelectorRoutes::setSnapshotSelector),
-                Route.of(
-                                "GET " + SNAPSHOTS + "/{selector}",
-                                "getSnapshotSelector",
-                                Access.READ_CLUSTER,
-                                "Shows a selector of snapshot schedules.")
-                        .answers(
-                                200,
-                                SnapshotSelector.class,
-                                call -> snapshotSelector(status(call, snapshots(call)))),
-                Route.of(
-                                "DELETE " + SNAPSHOTS + "/{selector}",
-                                "removeSnapshotSelector",
-                                Access.CHANGE_CLUSTER,
-                                "Removes a selector and its schedules. The snapshots stay.")
-                        .performs(call -> remove(call, backups(call))),
-                Route.of(
-                                "GET " + BACKUPS,
-                                "listBackupSelectors",
-                                Access.READ_CLUSTER,
-                                "Lists the selectors of backup schedules.")
-                        .lists(BackupSelector.class, this::listBackupSelectors),
+                                SelectorRoutes::setSnapshotSelector));
+        routes.addAll(
+                readAndRemove(
+                        Kind.BACKUP,
+                        BackupSelector.class,
+                        call -> {
+                            OfferedStores stores = settings.offered(call);
+                            return status -> BackupSelector.of(stores, status);
+                        }));
+        routes.add(
                 Route.of(
                                 "POST " + BACKUPS,
                                 "setBackupSelector",
@@ -178,92 +173,103 @@ final class SelectorRoutes {
                                 201,
                                 NewBackupSelector.class,
                                 BackupSelector.class,
-                                this::setBackupSelector),
-                Route.of(
-                                "GET " + BACKUPS + "/{selector}",
-                                "getBackupSelector",
-                                Access.READ_CLUSTER,
-                                "Shows a selector of backup schedules.")
-                        .answers(
-                                200,
-                                BackupSelector.class,
-                                call ->
-                                        backupSelector(
-                                                settings.offered(call),
-                                                status(call, backups(call)))),
-                Route.of(
-                                "DELETE " + BACKUPS + "/{selector}",
-                                "removeBackupSelector",
-                                Access.CHANGE_CLUSTER,
-                                "Removes a selector and its schedules. The backups stay.")
-                        .performs(call -> remove(call, snapshots(call))),
+                                this::setBackupSelector));
+        routes.add(
                 Route.of(
                                 "POST " + BACKUPS + "/{selector}/run",
                                 "runBackupSelector",
                                 Access.CHANGE_CLUSTER,
                                 "Backs up the matching volumes to the selector's store now.")
                         .answers(202, Job.class, this::run));
+        return routes;
     }
 
-    private static ScheduleSelectors snapshots(Call call) {
-        return ScheduleSelectors.ofSnapshots(call.cluster());
+    /** Returns the routes that list, show and remove the selectors of one kind. */
+    private static <R extends Record> List<Route> readAndRemove(
+            Kind kind, Class<R> type, Function<Call, Function<SelectorStatus, R>> view) {
+        String path = kind == Kind.BACKUP ? BACKUPS : SNAPSHOTS;
+        String name = type.getSimpleName();
+        return List.of(
+                Route.of(
+                                "GET " + path,
+                                "list" + name + "s",
+                                Access.READ_CLUSTER,
+                                "Lists the selectors of " + kind.word() + " schedules.")
+                        .lists(
+                                type,
+                                call ->
+                                        call.paging()
+                                                .of(
+                                                        list(call, kind),
+                                                        status -> Paging.key(status.row().id()),
+                                                        view.apply(call).andThen(Optional::of))),
+                Route.of(
+                                "GET " + path + "/{selector}",
+                                "get" + name,
+                                Access.READ_CLUSTER,
+                                "Shows a selector of " + kind.word() + " schedules.")
+                        .answers(
+                                200,
+                                type,
+                                call ->
+                                        view.apply(call)
+                                                .apply(
+                                                        find(call, kind)
+                                                                .orElseThrow(
+                                                                        () -> notFound(call)))),
+                Route.of(
+                                "DELETE " + path + "/{selector}",
+                                "remove" + name,
+                                Access.CHANGE_CLUSTER,
+                                "Removes a selector and its schedules. The "
+                                        + kind.word()
+                                        + "s stay.")
+                        .performs(call -> remove(call, kind)));
     }
 
-    private static ScheduleSelectors backups(Call call) {
-        return ScheduleSelectors.ofBackups(call.cluster());
+    private static List<SelectorStatus> list(Call call, Kind kind) {
+        return new ScheduleSelectors(call.cluster(), kind).list();
     }
 
-    private static <R extends Record> Page<R> page(
-            Call call, ScheduleSelectors selectors, Function<SelectorStatus, R> view) {
-        return call.paging()
-                .of(
-                        selectors.list(),
-                        status -> Paging.key(status.row().id()),
-                        status -> Optional.of(view.apply(status)));
+    /** Finds the selector in the path. */
+    private static Optional<SelectorStatus> find(Call call, Kind kind) {
+        long id = call.number("selector");
+        return list(call, kind).stream().filter(status -> status.row().id() == id).findFirst();
     }
 
     private static SnapshotSelector setSnapshotSelector(Call call, NewSnapshotSelector wanted) {
-        return snapshotSelector(
+        return SnapshotSelector.of(
                 set(
                         call,
-                        snapshots(call),
+                        Kind.SNAPSHOT,
                         wanted.labels,
-                        ScheduleRoutes.change(
-                                        wanted.period, wanted.at, wanted.timeZone, wanted.weekday)
-                                .ofSnapshots(
-                                        ScheduleChange.ofSelectors(call.cluster(), wanted.labels),
-                                        wanted.keep)));
-    }
-
-    private Page<BackupSelector> listBackupSelectors(Call call) {
-        OfferedStores stores = settings.offered(call);
-        return page(call, backups(call), status -> backupSelector(stores, status));
+                        current -> wanted.change.ofSnapshots(current, wanted.keep)));
     }
 
     private BackupSelector setBackupSelector(Call call, NewBackupSelector wanted) {
         OfferedStores stores = settings.offered(call);
-        return backupSelector(
+        BackupTask store = stores.named(wanted.store).task(BackupTask.Keep.ALL);
+        return BackupSelector.of(
                 stores,
                 set(
                         call,
-                        backups(call),
+                        Kind.BACKUP,
                         wanted.labels,
-                        ScheduleRoutes.change(
-                                        wanted.period, wanted.at, wanted.timeZone, wanted.weekday)
-                                .ofBackups(
-                                        ScheduleChange.ofSelectors(call.cluster(), wanted.labels),
-                                        stores.named(wanted.store).task(BackupTask.Keep.ALL),
-                                        ScheduleRoutes.Retention.change(wanted.keep),
-                                        wanted.drillPeriod.map(ScheduleRoutes::drills))));
+                        current ->
+                                wanted.change.ofBackups(
+                                        current, store, wanted.keep, wanted.drillPeriod)));
     }
 
     private static SelectorStatus set(
             Call call,
-            ScheduleSelectors selectors,
+            Kind kind,
             Map<String, String> labels,
-            ScheduleSettings wanted) {
+            Function<List<ScheduleSettings>, ScheduleSettings> change) {
+        ScheduleSettings wanted =
+                change.apply(
+                        new Schedules(call.cluster(), kind).current(Selection.labelled(labels)));
         call.cluster().submit(new Command.SetSelector(labels, wanted), Answer.Done.class);
-        return selectors.list().stream()
+        return list(call, kind).stream()
                 .filter(status -> status.row().isReplacedBy(labels, wanted))
                 .findFirst()
                 .orElseThrow(() ->
@@ -271,89 +277,37 @@ final class SelectorRoutes {
                                 ErrorCode.CONFLICT, "the selector was removed meanwhile"));
     }
 
-    private static SnapshotSelector snapshotSelector(SelectorStatus status) {
-        SelectorRow row = status.row();
-        return new SnapshotSelector(
-                row.id(),
-                row.labels(),
-                row.settings().recurrence().every().toString(),
-                at(row),
-                row.settings().calendar().map(ScheduleCalendar::timeZone),
-                weekday(row.settings()),
-                row.settings().keep(),
-                SelectorVolumes.of(status));
-    }
-
-    private static BackupSelector backupSelector(OfferedStores stores, SelectorStatus status) {
-        SelectorRow row = status.row();
-        BackupTask task = row.settings().backup().orElseThrow();
-        return new BackupSelector(
-                row.id(),
-                row.labels(),
-                stores.nameAt(task.store()),
-                row.settings().recurrence().every().toString(),
-                at(row),
-                row.settings().calendar().map(ScheduleCalendar::timeZone),
-                weekday(row.settings()),
-                ScheduleRoutes.Retention.of(task.keep()),
-                row.settings().drillEvery().map(Period::toString),
-                SelectorVolumes.of(status));
-    }
-
-    private static Optional<String> weekday(ScheduleSettings schedule) {
-        return schedule.calendar()
-                .flatMap(calendar -> calendar.weekdayOf(schedule.recurrence().every()));
-    }
-
-    private static String at(SelectorRow row) {
-        return LocalTime.ofSecondOfDay(row.settings().recurrence().atSeconds()).toString();
-    }
-
-    private static SelectorStatus status(Call call, ScheduleSelectors selectors) {
-        long id = call.number("selector");
-        return selectors.list().stream()
-                .filter(status -> status.row().id() == id)
-                .findFirst()
-                .orElseThrow(() -> notFound(id));
-    }
-
-    private static Optional<SelectorRow> find(ScheduleSelectors selectors, long id) {
-        return selectors.list().stream()
-                .map(SelectorStatus::row)
-                .filter(row -> row.id() == id)
-                .findFirst();
-    }
-
     /** Both kinds of selector take their ids from one counter, and a route removes only its own. */
-    private static void remove(Call call, ScheduleSelectors otherKind) {
-        long id = call.number("selector");
-        if (find(otherKind, id).isPresent()) {
-            throw notFound(id);
+    private static void remove(Call call, Kind kind) {
+        if (find(call, kind == Kind.BACKUP ? Kind.SNAPSHOT : Kind.BACKUP).isPresent()) {
+            throw notFound(call);
         }
-        call.cluster().submit(new Command.RemoveSelector(id), Answer.Done.class);
+        call.cluster()
+                .submit(new Command.RemoveSelector(call.number("selector")), Answer.Done.class);
     }
 
     private Job run(Call call) {
-        long id = call.number("selector");
-        SelectorRow row = find(backups(call), id).orElseThrow(() -> notFound(id));
+        SelectorRow row = find(call, Kind.BACKUP).orElseThrow(() -> notFound(call)).row();
         String store = row.settings().backup().orElseThrow().store();
         if (settings.offered(call).nameAt(store).isEmpty()) {
             throw new StorageException(
                     ErrorCode.DENIED,
-                    "selector " + id + " uses a store that this API instance does not offer");
+                    "selector " + row.id() + " uses a store that this API instance does not offer");
         }
+        Selection selection = Selection.labelled(row.labels()).limitedTo(Optional.of(store));
         return jobs.start(
                 call,
                 "",
                 job -> {
-                    ScheduleSelectors.ofBackups(job.cluster())
-                            .run(row.labels(), Optional.of(store), Wait.unlimited());
+                    new ScheduleRuns(job.cluster(), Wait.unlimited())
+                            .on(selection, ScheduleRuns::backUp);
                     return JobResult.NONE;
                 });
     }
 
-    private static StorageException notFound(long id) {
+    private static StorageException notFound(Call call) {
         return new StorageException(
-                ErrorCode.NOT_FOUND, "there is no selector " + id + " of this kind");
+                ErrorCode.NOT_FOUND,
+                "there is no selector " + call.number("selector") + " of this kind");
     }
 }

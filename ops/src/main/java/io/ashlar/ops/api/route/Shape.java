@@ -1,5 +1,7 @@
 package io.ashlar.ops.api.route;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.ops.report.TextForm;
@@ -83,7 +85,10 @@ sealed interface Shape {
             return Arrays.stream(VolumeSetting.values()).map(Shape::field).toList();
         }
         return Arrays.stream(type.getRecordComponents())
-                .map(each -> field(each, variable))
+                .flatMap(each ->
+                        each.getAccessor().isAnnotationPresent(JsonUnwrapped.class)
+                                ? fields(each.getType(), variable).stream()
+                                : Stream.of(field(each, variable)))
                 .toList();
     }
 

@@ -172,9 +172,9 @@ public final class ClaimMonitor {
 
     private boolean isDue(JobRow job, long now) {
         return job.state().requested()
-                || ScheduleCalendars.ofJobs(cluster.access(), List.of(job))
-                        .of(job.id())
-                        .due(job.recurrence(), job.state().currentAsOf(), now);
+                || ScheduleCalendars.read(cluster.access(), List.of(job))
+                        .settings(job)
+                        .due(job.state().currentAsOf(), now);
     }
 
     private Optional<String> problem(JobRow job, Answer.Jobs all) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.claim;
 
+import io.ashlar.ops.action.schedule.ScheduleChange;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ObjectNames;
@@ -9,7 +10,6 @@ import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.NamedStores;
 import io.ashlar.ops.action.StoreLocation;
-import io.ashlar.ops.action.schedule.SnapshotSchedules;
 import io.ashlar.ops.csi.service.Requests;
 import java.time.LocalTime;
 import java.util.List;
@@ -147,7 +147,8 @@ record ClassSchedules(
 
     private static Optional<Recurrence> recurrence(
             Map<String, String> parameters, String every, String at) {
-        LocalTime time = value(parameters, at, SnapshotSchedules::time).orElse(LocalTime.MIDNIGHT);
+        LocalTime time =
+                value(parameters, at, ScheduleChange::parseTime).orElse(LocalTime.MIDNIGHT);
         return value(parameters, every, ClassSchedules::period)
                 .map(period -> new Recurrence(period, time.toSecondOfDay()));
     }

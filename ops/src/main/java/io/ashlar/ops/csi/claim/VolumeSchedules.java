@@ -168,8 +168,10 @@ final class VolumeSchedules {
                         .stream()
                         .findFirst()
                         .flatMap(DrillRow::every);
-        return ScheduleSettings.ofBackups(job.recurrence(), task, drillEvery)
-                .with(ScheduleCalendars.ofJobs(cluster.access(), List.of(job)).find(job.id()));
+        return ScheduleCalendars.read(cluster.access(), List.of(job))
+                .settings(job)
+                .withBackup(_ -> task)
+                .withDrills(drillEvery);
     }
 
     /**

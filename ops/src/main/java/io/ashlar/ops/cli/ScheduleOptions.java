@@ -6,8 +6,16 @@ import java.time.LocalTime;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options that say from when the periods of a schedule are counted. */
-final class ScheduleTimeOptions {
+/** The options that schedules of all kinds have. */
+final class ScheduleOptions {
+
+    @Option(
+            names = "--every",
+            required = true,
+            paramLabel = "PERIOD",
+            description = "The interval between runs, for example 15min, 1h, 1d or 1w.")
+    private Optional<Period> every = Optional.empty();
+
     @Option(
             names = "--at",
             paramLabel = "HH:MM",
@@ -26,7 +34,8 @@ final class ScheduleTimeOptions {
             description = "The weekday, for a period of whole weeks (default: monday).")
     private Optional<String> weekday = Optional.empty();
 
-    ScheduleChange change(Period every) {
-        return new ScheduleChange(every, at, timeZone, weekday);
+    ScheduleChange change() {
+        return new ScheduleChange(
+                every.orElseThrow().toString(), at.map(LocalTime::toString), timeZone, weekday);
     }
 }
