@@ -1,5 +1,6 @@
 package io.ashlar.ops.console;
 
+import io.ashlar.ops.explain.DegradedVolumes;
 import io.ashlar.ops.report.EventsReport;
 import io.ashlar.ops.report.ExplainReport;
 import io.ashlar.ops.report.OutagesReport;
@@ -17,9 +18,5 @@ record ClusterReport(
         ExplainReport explain,
         EventsReport events,
         TopReport top,
-        Unhealthy unhealthy,
-        OutagesReport outages) {
-
-    /** The numbers of volumes in each state other than healthy. */
-    record Unhealthy(long unavailable, long degraded) {}
-}
+        DegradedVolumes.Counts unhealthy,
+        OutagesReport outages) {}

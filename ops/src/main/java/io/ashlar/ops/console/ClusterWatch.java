@@ -1,5 +1,6 @@
 package io.ashlar.ops.console;
 
+import io.ashlar.ops.explain.DegradedVolumes;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;

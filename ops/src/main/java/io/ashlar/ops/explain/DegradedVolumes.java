@@ -1,11 +1,10 @@
-package io.ashlar.ops.console;
+package io.ashlar.ops.explain;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.explain.Overview;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,10 +15,13 @@ import java.util.TreeSet;
  * The volumes that a diagnosis examines, and counts of the others. It reads the volumes page by
  * page, and its memory does not depend on their number. Not modified after {@link #scan}.
  */
-final class DegradedVolumes {
+public final class DegradedVolumes {
 
     /** The result for a cluster whose status reports no such volume. */
-    static final DegradedVolumes NONE = new DegradedVolumes(Set.of());
+    public static final DegradedVolumes NONE = new DegradedVolumes(Set.of());
+
+    /** The numbers of volumes in each state other than healthy. */
+    public record Counts(long unavailable, long degraded) {}
 
     private record Found(VolumeRow row, VolumeHealth health) {}
 
@@ -44,7 +46,7 @@ final class DegradedVolumes {
      *
      * @param waiting the names of the volumes whose writes wait, which are always examined
      */
-    static DegradedVolumes scan(MetadataClient metadata, Set<String> waiting) {
+    public static DegradedVolumes scan(MetadataClient metadata, Set<String> waiting) {
         DegradedVolumes result = new DegradedVolumes(waiting);
         metadata.volumePages()
                 .withRetained()
@@ -82,7 +84,7 @@ final class DegradedVolumes {
     }
 
     /** The volumes whose writes wait, and those with the fewest reachable mirrors. */
-    Answer.Volumes examined() {
+    public Answer.Volumes examined() {
         List<Found> all = new ArrayList<>(waiting);
         all.addAll(worst);
         return new Answer.Volumes(
@@ -92,16 +94,16 @@ final class DegradedVolumes {
     }
 
     /** The number of degraded volumes that are not in {@link #examined}. */
-    long omitted() {
+    public long omitted() {
         return omitted;
     }
 
     /** The number of volumes read. */
-    long read() {
+    public long read() {
         return read;
     }
 
-    ClusterReport.Unhealthy counts() {
-        return new ClusterReport.Unhealthy(unavailable, degraded);
+    public Counts counts() {
+        return new Counts(unavailable, degraded);
     }
 }
