@@ -1,5 +1,7 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
@@ -17,8 +19,6 @@ import io.ashlar.ops.doctor.ClusterCheck;
 import io.ashlar.ops.doctor.MachineCheck;
 import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.DoctorReport;
-import io.ashlar.ops.report.StatusReport;
-import io.ashlar.ops.report.VersionedDoctorReport;
 import io.ashlar.ops.report.Warning;
 import java.io.IOException;
 import java.net.Socket;
@@ -44,7 +44,18 @@ final class DoctorCommand implements Callable<Integer> {
 
     private static final int TIMEOUT_MILLIS = 2_000;
 
+    private record State(Answer.Status status, Answer.Servers servers) {
+        static State ask(MetadataClient metadata) {
+            return new State(
+                    metadata.ask(new ShowStatus(), Answer.Status.class), metadata.serverDetails());
+        }
+    }
+
     private final Session session;
+    private final List<String> checked = new ArrayList<>();
+    private final List<Warning> problems = new ArrayList<>();
+    private final List<Warning> warnings = new ArrayList<>();
+    private ClusterVersions versions = new ClusterVersions(List.of());
 
     DoctorCommand(Session session) {
         this.session = session;
@@ -52,84 +63,75 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<String> checked = new ArrayList<>(List.of("this machine's limits and clock"));
-        List<Warning> problems = new ArrayList<>(MachineCheck.look());
+        checked.add("this machine's limits and clock");
+        problems.addAll(MachineCheck.look());
         Optional<Path> tls = session.tlsDirectory();
         if (tls.isPresent()) {
             checked.add("certificates");
             problems.addAll(CertificateCheck.of(tls.get(), Instant.now()));
         }
-        Optional<ClusterAddresses> host =
-                tls.map(ClusterAddresses::in)
-                        .filter(known -> known.metadata().isEmpty() && !known.nbd().isEmpty());
-        if (host.isPresent()) { // it has no access to the metadata group
-            checked.add("servers' NBD ports");
-            host.get().nbd().stream()
-                    .filter(server -> !listens(server))
-                    .forEach(server ->
-                            problems.add(
-                                    new Warning(
-                                            "port",
-                                            server.toString(),
-                                            server
-                                                    + " is unreachable from this machine: check the server and the firewall")));
-            return finish(
-                    new DoctorReport(checked, problems), new ClusterVersions(List.of()), List.of());
+        tls.map(ClusterAddresses::in)
+                .filter(known -> known.metadata().isEmpty() && !known.nbd().isEmpty())
+                .ifPresentOrElse(this::checkFromHost, this::checkCluster);
+        session.print(new DoctorReport(checked, problems, versions, warnings));
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    /** A host has no access to the metadata group. */
+    private void checkFromHost(ClusterAddresses cluster) {
+        checked.add("servers' NBD ports");
+        for (HostPort server : cluster.nbd()) {
+            if (!listens(server)) {
+                problems.add(
+                        new Warning(
+                                "port",
+                                server.toString(),
+                                server
+                                        + " is unreachable from this machine: check the server and the firewall"));
+            }
         }
+    }
+
+    private void checkCluster() {
         checked.add("metadata peers");
-        List<Warning> warnings = new ArrayList<>();
         PeerSurvey survey = session.survey();
-        ClusterVersions versions = new ClusterVersions(List.of());
         try {
-            record State(Answer.Status status, Answer.Servers servers) {}
-            State state =
-                    session.withClient(
-                            survey,
-                            metadata ->
-                                    new State(
-                                            metadata.ask(new ShowStatus(), Answer.Status.class),
-                                            metadata.serverDetails()));
-            var _ =
-                    survey.over()
-                            .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                            .join();
-            List<PeerState> peers = survey.peers();
-            versions =
-                    ClusterVersions.of(
-                            PeerVersions.ask(
-                                    new GroupProbe.Direct(session, survey), peers, state.status()),
-                            state.servers());
-            checked.add("servers' disks, ports and versions");
-            problems.addAll(ClusterCheck.of(state.servers(), versions, DoctorCommand::listens));
-            warnings.addAll(AccessCheck.of(state.servers(), tls.isPresent()));
-            peers.stream()
-                    .filter(peer -> !peer.isReachable() && peer.role() != PeerState.Role.BUSY)
-                    .forEach(peer -> problems.add(unreachable(peer)));
-            checked.add("volumes");
-            boolean namesPeer =
-                    problems.stream().anyMatch(problem -> problem.kind().equals("metadata"));
-            StatusReport.of(state.status()).problems().stream()
-                    .filter(problem ->
-                            !namesPeer || !problem.kind().equals(ProblemKind.PEER_DOWN.id()))
-                    .filter(problem ->
-                            problems.stream()
-                                    .noneMatch(known ->
-                                            known.kind().equals(problem.kind())
-                                                    && known.subject().equals(problem.subject())))
-                    .toList()
-                    .forEach(problems::add);
+            check(session.withClient(survey, State::ask), survey);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;
             }
             problems.add(new Warning("metadata", "group", String.valueOf(e.getMessage())));
         }
-        return finish(new DoctorReport(checked, problems), versions, warnings);
     }
 
-    private int finish(DoctorReport report, ClusterVersions versions, List<Warning> warnings) {
-        session.print(new VersionedDoctorReport(report, versions, warnings));
-        return report.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    private void check(State state, PeerSurvey survey) {
+        var _ =
+                survey.over()
+                        .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+        List<PeerState> peers = survey.peers();
+        versions =
+                ClusterVersions.of(
+                        PeerVersions.ask(
+                                new GroupProbe.Direct(session, survey), peers, state.status()),
+                        state.servers());
+        checked.add("servers' disks, ports and versions");
+
+        warnings.addAll(AccessCheck.of(state.servers(), session.tlsDirectory().isPresent()));
+        List<Warning> down =
+                peers.stream()
+                        .filter(peer -> !peer.isReachable() && peer.role() != PeerState.Role.BUSY)
+                        .map(DoctorCommand::unreachable)
+                        .toList();
+        // A peer's own answer says more than the leader knows of it.
+        List<Problem> known =
+                state.status().problems().stream()
+                        .filter(problem -> down.isEmpty() || !problem.is(ProblemKind.PEER_DOWN))
+                        .toList();
+        checked.add("volumes");
+        problems.addAll(ClusterCheck.of(state.servers(), known, versions, DoctorCommand::listens));
+        problems.addAll(down);
     }
 
     private static Warning unreachable(PeerState peer) {

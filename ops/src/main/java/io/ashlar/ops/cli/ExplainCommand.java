@@ -1,5 +1,7 @@
 package io.ashlar.ops.cli;
 
+import java.util.stream.Stream;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
@@ -19,7 +21,6 @@ import io.ashlar.ops.explain.ServerDiagnosis;
 import io.ashlar.ops.explain.VolumeDiagnosis;
 import io.ashlar.ops.report.ExplainReport;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -80,7 +81,7 @@ final class ExplainCommand implements Callable<Integer> {
             Overview overview = Overview.ask(metadata, () -> probe.peers(PEER_TIMEOUT));
             return new ExplainReport(overview.troubles(), overview.unexplained());
         }
-        return explainSubject(metadata, Overview.cluster(metadata), subject.get());
+        return explainSubject(metadata, ClusterTables.ask(metadata), subject.get());
     }
 
     /** Explains the volume, server or device with this name, searched in that order. */
@@ -106,8 +107,12 @@ final class ExplainCommand implements Callable<Integer> {
                                                 + name
                                                 + "'; see 'ashlar volume list' and"
                                                 + " 'ashlar server list'"));
-        List<VolumeView> volumes = new ArrayList<>(views(metadata, rows(metadata)));
-        volumes.addAll(lookup.withoutName());
+        List<VolumeId> volumes =
+                Stream.concat(
+                                metadata.volumePages().withRetained().all(false).volumes().stream(),
+                                lookup.withoutName().stream().map(VolumeView::volume))
+                        .map(VolumeRow::id)
+                        .toList();
         return new ExplainReport(
                 List.of(ServerDiagnosis.ask(metadata, server, cluster, volumes)), 0);
     }
@@ -125,23 +130,5 @@ final class ExplainCommand implements Callable<Integer> {
 
     private static boolean matches(DeviceRow device, String name) {
         return device.path().equals(name) || device.id().toString().equals(name);
-    }
-
-    private static List<VolumeRow> rows(MetadataClient metadata) {
-        return metadata.volumePages().withRetained().all(false).volumes();
-    }
-
-    /**
-     * Reads the details of the given volumes, omitting any that were deleted since they were
-     * listed.
-     */
-    private static List<VolumeView> views(MetadataClient metadata, List<VolumeRow> rows) {
-        List<VolumeView> views = new ArrayList<>();
-        for (VolumeRow row : rows) {
-            if (metadata.ask(new Query.ReadVolume(row.id())) instanceof Answer.Volume(var view)) {
-                views.add(view);
-            }
-        }
-        return views;
     }
 }

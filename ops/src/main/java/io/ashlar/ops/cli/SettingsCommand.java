@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import java.util.List;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
@@ -81,7 +82,7 @@ final class SettingsCommand implements Runnable {
         if (copyBudget.isEmpty() && repairAfter.isEmpty() && balancer.isEmpty() && !deletion) {
             session.print(
                     SettingsReport.of(
-                            StatusReport.of(now).with(BalanceSummary.ask(session)),
+                            StatusReport.of(now, List.of(), BalanceSummary.ask(session)),
                             new RecoverableVolumes(session).settings()));
             return;
         }

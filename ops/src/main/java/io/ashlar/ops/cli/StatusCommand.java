@@ -61,8 +61,10 @@ final class StatusCommand implements Runnable {
         Answer.Status status = state.status();
         List<PeerState> peers = probe.peers(PEER_TIMEOUT);
         StatusReport report =
-                StatusReport.of(status, peers.stream().map(peer -> report(peer, status)).toList())
-                        .with(state.balance());
+                StatusReport.of(
+                        status,
+                        peers.stream().map(peer -> report(peer, status)).toList(),
+                        state.balance());
         session.print(
                 new VersionedStatusReport(
                         report,

@@ -324,7 +324,7 @@ final class VolumeCommands {
                 VolumeReport.of(view, NbdUris.ask(session))
                         .withBackups(session)
                         .withHosts(view, session);
-        List<HostPaths> paths = Conditions.ofHosts(session::ask, view);
+        List<HostPaths> paths = Conditions.ofHosts(session, view);
         Report withPaths =
                 new HostPathsReport.Appended(
                         view.volume()

@@ -74,7 +74,7 @@ public final class ClusterWatch {
                             .count(),
                     status.extentsBelowPolicy() > 0 || has(status, ProblemKind.UNAVAILABLE),
                     has(status, ProblemKind.DEVICE_FULL),
-                    !Overview.waiting(status).isEmpty());
+                    !DegradedVolumes.waiting(status).isEmpty());
         }
     }
 
@@ -241,10 +241,9 @@ public final class ClusterWatch {
             faults = now;
             pages.clear();
         }
-        waiting = Overview.waiting(status);
+        waiting = DegradedVolumes.waiting(status);
         DegradedVolumes found = degraded.get(now);
-        Overview overview =
-                Overview.of(metadata, peers, status, servers, found.examined(), found.omitted());
+        Overview overview = Overview.of(metadata, peers, status, servers, found);
         ClusterReport report =
                 new ClusterReport(
                         StatusReport.of(status),

@@ -1,5 +1,6 @@
 package io.ashlar.ops.doctor;
 
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
@@ -11,7 +12,6 @@ import io.ashlar.ops.report.ClusterVersions;
 import io.ashlar.ops.report.Warning;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /** Checks the devices, versions and ports of the cluster's servers from this machine. */
@@ -22,22 +22,20 @@ public final class ClusterCheck {
     private ClusterCheck() {}
 
     /**
-     * Checks all servers.
+     * Checks all servers, and compares their versions with those of the metadata peers.
      *
+     * @param problems those that the leader has found
      * @param listens tests whether an address accepts connections; may block
      */
-    public static List<Warning> of(Answer.Servers cluster, Predicate<HostPort> listens) {
-        return of(cluster, ClusterVersions.of(Map.of(), cluster), listens);
-    }
-
-    /** Checks all servers, and compares their versions with those of the metadata peers. */
     public static List<Warning> of(
-            Answer.Servers cluster, ClusterVersions versions, Predicate<HostPort> listens) {
+            Answer.Servers cluster,
+            List<Problem> problems,
+            ClusterVersions versions,
+            Predicate<HostPort> listens) {
         ClusterCheck check = new ClusterCheck();
         cluster.devices().forEach(check::device);
         cluster.servers().forEach(server -> check.ports(server, listens));
-        cluster.problems()
-                .forEach(p -> check.found.add(new Warning(p.kind(), p.subject(), p.message())));
+        check.found.addAll(Warning.of(problems));
         versions.warning().ifPresent(check.found::add);
         return List.copyOf(check.found);
     }

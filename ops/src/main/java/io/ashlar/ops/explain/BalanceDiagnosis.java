@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.MoveView;
-import io.ashlar.metadata.model.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +36,7 @@ final class BalanceDiagnosis {
                             ""));
         }
         for (DeviceRow device : cluster.devices().values()) {
-            long mirrors = cluster.usage().getOrDefault(device.id(), Usage.NONE).mirrors();
+            long mirrors = cluster.mirrors(device.id());
             if (device.draining()) {
                 findings.add(
                         new Finding(

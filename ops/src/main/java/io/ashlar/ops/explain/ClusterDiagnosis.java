@@ -1,13 +1,11 @@
 package io.ashlar.ops.explain;
 
+import java.util.HashMap;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
-import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -23,10 +21,12 @@ import java.util.stream.Collectors;
  * Diagnoses a whole cluster. Each cause is reported once, with the volumes that it affects: a
  * failed server is one problem, however many volumes have a mirror on it.
  */
-public final class ClusterDiagnosis {
+final class ClusterDiagnosis {
 
     private final ClusterTables cluster;
     private final Map<Cause, Impact> causes = new LinkedHashMap<>();
+    private final Map<ServerId, List<Finding>> ofServers = new HashMap<>();
+    private final List<Explanation> ofCluster = new ArrayList<>();
 
     private ClusterDiagnosis(ClusterTables cluster) {
         this.cluster = cluster;
@@ -38,39 +38,13 @@ public final class ClusterDiagnosis {
      * @param volumes the volumes to examine; healthy ones may be omitted
      * @return the most urgent first; empty if the cluster is healthy
      */
-    public static List<Explanation> of(ClusterTables cluster, List<VolumeView> volumes) {
-        return of(cluster, volumes, Map.of());
-    }
-
-    static List<Explanation> of(
-            ClusterTables cluster,
-            List<VolumeView> volumes,
-            Map<VolumeId, VolumeCondition> conditions) {
+    static List<Explanation> of(ClusterTables cluster, List<ExaminedVolume> volumes) {
         ClusterDiagnosis diagnosis = new ClusterDiagnosis(cluster);
-        volumes.forEach(view ->
-                diagnosis.examine(view, Optional.ofNullable(conditions.get(view.volume().id()))));
+        volumes.forEach(diagnosis::examine);
+        diagnosis.causes.forEach(diagnosis::report);
         List<Explanation> all = new ArrayList<>();
         cluster.servers().keySet().forEach(server -> diagnosis.explain(server).ifPresent(all::add));
-        Optional.ofNullable(diagnosis.causes.get(new Cause.NoPlace()))
-                .ifPresent(impact ->
-                        all.add(
-                                Explanation.of(
-                                        "cluster",
-                                        List.of(impact.finding("mirrors cannot be placed")))));
-        diagnosis.causes.forEach((cause, impact) -> {
-            if (cause instanceof Cause.Locked(MasterId master)) {
-                String headline = "no server has master key '" + master.name() + "'";
-                all.add(Explanation.of("cluster", List.of(impact.finding(headline))));
-            } else if (cause instanceof Cause.OfVolume(var kind, var servers, String subject)) {
-                all.add(
-                        Explanation.of(
-                                "cluster",
-                                List.of(impact.finding(headline(kind, servers, subject)))));
-            }
-        });
-        Optional.ofNullable(diagnosis.causes.get(new Cause.TooFewCopies()))
-                .ifPresent(impact ->
-                        all.add(Explanation.of("cluster", List.of(impact.waitingWrites()))));
+        all.addAll(diagnosis.ofCluster);
         all.addAll(ProblemFindings.ofCluster(cluster.problems()));
         all.sort(Comparator.comparing(Explanation::urgency));
         return List.copyOf(all);
@@ -86,25 +60,16 @@ public final class ClusterDiagnosis {
                 + Count.list(servers);
     }
 
-    private void examine(VolumeView view, Optional<VolumeCondition> condition) {
-        new CauseFindings(
-                        view, condition.orElseGet(() -> MirrorEstimate.of(view, cluster)), cluster)
+    private void examine(ExaminedVolume volume) {
+        new CauseFindings(volume.view(), volume.condition(), cluster)
                 .byCause()
                 .forEach((cause, finding) ->
                         causes.computeIfAbsent(cause, _ -> new Impact())
-                                .add(VolumeReference.of(view), finding));
+                                .add(VolumeReference.of(volume.view()), finding));
     }
 
     private Optional<Explanation> explain(ServerId server) {
-        List<Finding> findings = new ArrayList<>();
-        causes.forEach((cause, impact) ->
-                headline(cause, server)
-                        .map(impact::finding)
-                        .map(finding ->
-                                cause instanceof Cause.Behind
-                                        ? withTotalProgress(finding, impact)
-                                        : finding)
-                        .ifPresent(findings::add));
+        List<Finding> findings = new ArrayList<>(ofServers.getOrDefault(server, List.of()));
         ServerDiagnosis.own(server, cluster, causes.keySet()).forEach(findings::add);
         return findings.isEmpty()
                 ? Optional.empty()
@@ -126,45 +91,49 @@ public final class ClusterDiagnosis {
                         .since(finding.sinceMillis());
     }
 
-    /** The headline for a cause; empty if the cause does not concern this server. */
-    private Optional<String> headline(Cause cause, ServerId asked) {
-        return switch (cause) {
-            case Cause.ServerGone(ServerId server) -> only(server, asked, server + " is down");
-            case Cause.DeviceFailed(ServerId server, var device) ->
-                    only(server, asked, "the device " + cluster.path(device) + " has failed");
-            case Cause.Behind(ServerId server) -> only(server, asked, server + " is resyncing");
-            case Cause.KeptOut(ServerId server, var device) ->
-                    only(
+    /** Gives a cause its headline, under its server or else under the cluster. */
+    private void report(Cause cause, Impact impact) {
+        switch (cause) {
+            case Cause.ServerGone(var server) -> add(server, impact.finding(server + " is down"));
+            case Cause.DeviceFailed(var server, var device) ->
+                    add(
                             server,
-                            asked,
-                            "writes do not wait for "
-                                    + (cluster.slow(device)
-                                            ? "a slow device of "
-                                            : "the mirrors on ")
-                                    + server);
-            case Cause.RolledBack(ServerId server) ->
-                    only(server, asked, server + " was rolled back to an older state");
-            case Cause.Leaving(ServerId server) ->
-                    only(server, asked, "mirrors are moving off " + server);
-            case Cause.Suspect(ServerId server) -> only(server, asked, server + " lost power");
-            case Cause.Damaged(ServerId server) -> only(server, asked, server + " has bad blocks");
-            case Cause.CutOff(ServerId server) -> only(server, asked, server + " is cut off");
-            case Cause.DeviceHung(ServerId server) ->
-                    only(server, asked, "a device of " + server + " hangs");
-            // These causes are reported separately. A full device, for example, also affects
-            // healthy volumes.
-            case Cause.NoPlace(),
-                    Cause.OfVolume(_, _, _),
-                    Cause.DeviceFull(_, _),
-                    Cause.DeviceSlow(_, _),
-                    Cause.Locked(_),
-                    Cause.TooFewCopies() ->
-                    Optional.empty();
-        };
+                            impact.finding("the device " + cluster.path(device) + " has failed"));
+            case Cause.Behind(var server) ->
+                    add(
+                            server,
+                            withTotalProgress(impact.finding(server + " is resyncing"), impact));
+            case Cause.KeptOut(var server, var device) -> {
+                String part = cluster.slow(device) ? "a slow device of " : "the mirrors on ";
+                add(server, impact.finding("writes do not wait for " + part + server));
+            }
+            case Cause.RolledBack(var server) ->
+                    add(server, impact.finding(server + " was rolled back to an older state"));
+            case Cause.Leaving(var server) ->
+                    add(server, impact.finding("mirrors are moving off " + server));
+            case Cause.Suspect(var server) -> add(server, impact.finding(server + " lost power"));
+            case Cause.Damaged(var server) ->
+                    add(server, impact.finding(server + " has bad blocks"));
+            case Cause.CutOff(var server) -> add(server, impact.finding(server + " is cut off"));
+            case Cause.DeviceHung(var server) ->
+                    add(server, impact.finding("a device of " + server + " hangs"));
+            case Cause.NoPlace() -> add(impact.finding("mirrors cannot be placed"));
+            case Cause.Locked(MasterId master) ->
+                    add(impact.finding("no server has master key '" + master.name() + "'"));
+            case Cause.OfVolume(var kind, var servers, String subject) ->
+                    add(impact.finding(headline(kind, servers, subject)));
+            case Cause.TooFewCopies() -> add(impact.waitingWrites());
+            // The server's own findings have these, because they also affect healthy volumes.
+            case Cause.DeviceFull _, Cause.DeviceSlow _ -> {}
+        }
     }
 
-    private static Optional<String> only(ServerId server, ServerId asked, String headline) {
-        return server.equals(asked) ? Optional.of(headline) : Optional.empty();
+    private void add(ServerId server, Finding finding) {
+        ofServers.computeIfAbsent(server, _ -> new ArrayList<>()).add(finding);
+    }
+
+    private void add(Finding finding) {
+        ofCluster.add(Explanation.of("cluster", List.of(finding)));
     }
 
     /** The volumes that one cause affects, with one example finding per urgency. */

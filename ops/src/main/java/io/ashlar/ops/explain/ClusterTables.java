@@ -1,6 +1,7 @@
 package io.ashlar.ops.explain;
 
-import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -14,14 +15,12 @@ import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.Usage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The state of servers and devices that a diagnosis is based on.
@@ -41,8 +40,15 @@ public record ClusterTables(
         Collection<ServerReport> reports,
         History history) {
 
-    /** Builds the state from the metadata group's answer, without history. */
-    public static ClusterTables of(Answer.Servers answer, ClusterSettings settings) {
+    /** Queries what the diagnosis of a single volume or server needs. */
+    public static ClusterTables ask(MetadataClient metadata) {
+        return of(
+                metadata.serverDetails(),
+                metadata.ask(new Query.ShowStatus(), Answer.Status.class),
+                History.ask(metadata));
+    }
+
+    static ClusterTables of(Answer.Servers answer, Answer.Status status, History history) {
         Map<ServerId, ServerRow> servers = new LinkedHashMap<>();
         answer.servers().forEach(row -> servers.put(row.id(), row));
         Map<DeviceId, DeviceRow> devices = new LinkedHashMap<>();
@@ -56,15 +62,10 @@ public record ClusterTables(
                 servers,
                 devices,
                 usage,
-                settings,
-                answer.problems(),
+                status.settings(),
+                status.problems(),
                 answer.reports().values(),
-                History.NONE);
-    }
-
-    /** A copy with the given history. */
-    public ClusterTables with(History known) {
-        return new ClusterTables(servers, devices, usage, settings, problems, reports, known);
+                history);
     }
 
     /** A copy with these problems. */
@@ -95,13 +96,6 @@ public record ClusterTables(
                 .flatMap(row -> problem(ProblemKind.DEVICE_FULL, row.server() + ":" + row.path()));
     }
 
-    /** A copy in which the given server is down. */
-    ClusterTables without(ServerId server) {
-        Map<ServerId, ServerRow> left = new LinkedHashMap<>(servers);
-        left.computeIfPresent(server, (_, row) -> row.withState(ServerState.EXPIRED));
-        return new ClusterTables(left, devices, usage, settings, problems, reports, history);
-    }
-
     boolean alive(ServerId server) {
         return Optional.ofNullable(servers.get(server))
                 .filter(row -> row.state() == ServerState.ALIVE)
@@ -112,23 +106,6 @@ public record ClusterTables(
         return Optional.ofNullable(devices.get(device))
                 .filter(row -> row.state() == DeviceState.ONLINE)
                 .isPresent();
-    }
-
-    /** The bytes that clients can still write to a device; empty if its server has not reported. */
-    OptionalLong free(DeviceId device) {
-        return reports.stream()
-                .flatMap(report -> report.devices().stream())
-                .filter(space -> space.device().equals(device))
-                .mapToLong(ServerReport.DeviceSpace::freeBytes)
-                .findFirst();
-    }
-
-    /** Whether it is known that no living server can unwrap a volume's key. */
-    boolean locked(WrappedKey key) {
-        long alive = servers.keySet().stream().filter(this::alive).count();
-        return alive > 0
-                && reports.size() >= alive
-                && reports.stream().noneMatch(report -> report.opens(key));
     }
 
     boolean slow(DeviceId device) {
@@ -158,10 +135,12 @@ public record ClusterTables(
 
     /** Whether writes to a device fail for lack of space, or soon will. */
     boolean full(DeviceId device) {
-        OptionalLong free = free(device);
-        return online(device)
-                && free.isPresent()
-                && (free.getAsLong() < SpaceLimits.FULL_BYTES || fullProblem(device).isPresent());
+        return online(device) && fullProblem(device).isPresent();
+    }
+
+    /** The number of mirrors that are assigned to a device. */
+    long mirrors(DeviceId device) {
+        return usage.getOrDefault(device, Usage.NONE).mirrors();
     }
 
     /** Whether the device's server has another online device at the same path. */

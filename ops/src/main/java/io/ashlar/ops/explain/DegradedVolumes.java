@@ -1,5 +1,11 @@
 package io.ashlar.ops.explain;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import io.ashlar.metadata.model.VolumeReference;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.VolumeSelection;
@@ -23,7 +29,11 @@ public final class DegradedVolumes {
     /** The numbers of volumes in each state other than healthy. */
     public record Counts(long unavailable, long degraded) {}
 
-    private record Found(VolumeRow row, VolumeHealth health) {}
+    private record Found(VolumeRow row, VolumeHealth health) {
+        VolumeId id() {
+            return row.id();
+        }
+    }
 
     private final Set<String> waitingNames;
     private final List<Found> waiting = new ArrayList<>();
@@ -83,18 +93,35 @@ public final class DegradedVolumes {
         }
     }
 
-    /** The volumes whose writes wait, and those with the fewest reachable mirrors. */
-    public Answer.Volumes examined() {
-        List<Found> all = new ArrayList<>(waiting);
-        all.addAll(worst);
-        return new Answer.Volumes(
-                all.stream().map(Found::row).toList(),
-                all.stream().map(Found::health).toList(),
-                "");
+    /** Returns the names of the first volumes whose writes wait for more in-sync mirrors. */
+    public static Set<String> waiting(Answer.Status status) {
+        return subjects(status, ProblemKind.WRITES_WAIT).collect(Collectors.toSet());
     }
 
-    /** The number of degraded volumes that are not in {@link #examined}. */
-    public long omitted() {
+    private static Stream<String> subjects(Answer.Status status, ProblemKind kind) {
+        return status.problems().stream().filter(problem -> problem.is(kind)).map(Problem::subject);
+    }
+
+    /** Returns the volumes to examine. The unavailable ones leave room for other causes. */
+    List<VolumeId> byUrgency(Answer.Status status) {
+        return Stream.of(
+                        worst.stream()
+                                .filter(found -> found.health.reachable() == 0)
+                                .map(Found::id)
+                                .limit(Overview.MAX_EXAMINED / 2),
+                        waiting.stream().map(Found::id),
+                        // A volume that is kept only for clones is in no list.
+                        subjects(status, ProblemKind.DEGRADED)
+                                .flatMap(name -> VolumeReference.parse(name).stream())
+                                .map(VolumeReference::id),
+                        worst.stream().map(Found::id))
+                .flatMap(ids -> ids)
+                .distinct()
+                .toList();
+    }
+
+    /** The number of degraded volumes that are not in {@link #byUrgency}. */
+    long omitted() {
         return omitted;
     }
 

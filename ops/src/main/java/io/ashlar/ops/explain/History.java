@@ -1,5 +1,8 @@
 package io.ashlar.ops.explain;
 
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
@@ -9,12 +12,21 @@ import java.util.Optional;
 /** A list of recent cluster events, used to find out when a problem began. */
 public record History(List<NewsRow> news) {
 
-    /** A history without events. */
-    public static final History NONE = new History(List.of());
+    /** The number of recent events that are searched for start times. */
+    private static final int RECENT_EVENTS = 1000;
 
     /** Copies the list. */
     public History {
         news = List.copyOf(news);
+    }
+
+    /** Reads the recent events. A refusal only costs the start times. */
+    static History ask(MetadataClient metadata) {
+        return new History(
+                metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS))
+                                instanceof Answer.News news
+                        ? news.rows()
+                        : List.of());
     }
 
     /** When a cause began, in ms since 1970. */
@@ -45,7 +57,7 @@ public record History(List<NewsRow> news) {
     }
 
     /** The time of the newest matching event. An empty string matches any value. */
-    Optional<Long> last(NewsKind kind, ServerId server, String other, String volume) {
+    private Optional<Long> last(NewsKind kind, ServerId server, String other, String volume) {
         return news.reversed().stream()
                 .filter(row -> row.kind() == kind && row.server().equals(server.name()))
                 .filter(row -> other.isEmpty() || row.other().equals(other))

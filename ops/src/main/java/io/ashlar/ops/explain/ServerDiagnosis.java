@@ -1,5 +1,8 @@
 package io.ashlar.ops.explain;
 
+import java.util.Objects;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.DeviceId;
@@ -9,14 +12,11 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;
-import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeCondition;
-import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -32,17 +32,6 @@ public final class ServerDiagnosis {
     }
 
     /**
-     * Explains a server.
-     *
-     * @param volumes at least the volumes with a mirror on it
-     */
-    public static Explanation of(ServerId server, ClusterTables cluster, List<VolumeView> volumes) {
-        ServerDiagnosis diagnosis = new ServerDiagnosis(server, cluster);
-        return Explanation.of(
-                "server " + server, diagnosis.findings(), diagnosis.outlook(volumes, Map.of()));
-    }
-
-    /**
      * Explains a server, including the volumes that need it for a parent or a key.
      *
      * @param volumes all volumes
@@ -51,11 +40,12 @@ public final class ServerDiagnosis {
             MetadataClient metadata,
             ServerId server,
             ClusterTables cluster,
-            List<VolumeView> volumes) {
-        ServerDiagnosis diagnosis = new ServerDiagnosis(server, cluster);
-        Map<VolumeId, VolumeCondition> conditions = Conditions.ofViews(metadata, volumes);
+            List<VolumeId> volumes) {
         return Explanation.of(
-                "server " + server, diagnosis.findings(), diagnosis.outlook(volumes, conditions));
+                "server " + server,
+                own(server, cluster, Set.of()),
+                new ServerDiagnosis(server, cluster)
+                        .outlook(ExaminedVolume.ask(metadata, volumes)));
     }
 
     /** The findings for a server, except for causes that were already reported through volumes. */
@@ -65,29 +55,18 @@ public final class ServerDiagnosis {
         if (!reported.contains(new Cause.ServerGone(server))) {
             diagnosis.session().ifPresent(findings::add);
         }
-        for (DeviceRow device : diagnosis.failed()) {
-            if (!reported.contains(new Cause.DeviceFailed(server, device.id()))) {
-                findings.add(
-                        diagnosis
-                                .failed(device)
-                                .since(
-                                        diagnosis.since(
-                                                new Cause.DeviceFailed(server, device.id()))));
+        for (DeviceRow device : cluster.devicesOf(server)) {
+            Cause failure = new Cause.DeviceFailed(server, device.id());
+            if (!cluster.online(device.id()) && !reported.contains(failure)) {
+                findings.add(diagnosis.failed(device).since(diagnosis.since(failure)));
             }
-        }
-        if (cluster.alive(server)) {
-            cluster.devicesOf(server).stream()
-                    .filter(device -> cluster.full(device.id()))
-                    .forEach(device -> findings.add(full(server, device.id(), cluster)));
-            cluster.devicesOf(server).stream()
-                    .filter(device -> cluster.slow(device.id()))
-                    .forEach(device ->
-                            findings.add(
-                                    slow(server, device.id(), cluster)
-                                            .since(
-                                                    diagnosis.since(
-                                                            new Cause.DeviceSlow(
-                                                                    server, device.id())))));
+            if (cluster.alive(server) && cluster.full(device.id())) {
+                findings.add(full(server, device.id(), cluster));
+            }
+            if (cluster.alive(server) && cluster.slow(device.id())) {
+                Cause slow = new Cause.DeviceSlow(server, device.id());
+                findings.add(slow(server, device.id(), cluster).since(diagnosis.since(slow)));
+            }
         }
         findings.addAll(ProblemFindings.ofServer(cluster.problems(), server));
         return findings;
@@ -117,7 +96,7 @@ public final class ServerDiagnosis {
 
     /** The finding for a slow device, which applies to all volumes with a mirror on it. */
     static Finding slow(ServerId server, DeviceId device, ClusterTables cluster) {
-        boolean empty = cluster.usage().getOrDefault(device, Usage.NONE).mirrors() == 0;
+        boolean empty = cluster.mirrors(device) == 0;
         return new Finding(
                 empty ? Urgency.NOTICE : Urgency.of(ProblemKind.SLOW_DEVICE),
                 "the device " + cluster.path(device) + " of " + server + " is slow",
@@ -128,12 +107,12 @@ public final class ServerDiagnosis {
                 DeviceAdvice.slow(server, device, cluster));
     }
 
-    private List<Finding> findings() {
-        return own(server, cluster, Set.of());
-    }
-
     private Optional<Finding> session() {
-        long mirrors = cluster.devicesOf(server).stream().mapToLong(this::mirrors).sum();
+        long mirrors =
+                cluster.devicesOf(server).stream()
+                        .map(DeviceRow::id)
+                        .mapToLong(cluster::mirrors)
+                        .sum();
         if (!cluster.alive(server)) {
             Finding down =
                     cluster.inMaintenance(server)
@@ -229,14 +208,8 @@ public final class ServerDiagnosis {
         return Count.duration(cluster.settings().repairAfter());
     }
 
-    private List<DeviceRow> failed() {
-        return cluster.devicesOf(server).stream()
-                .filter(device -> !cluster.online(device.id()))
-                .toList();
-    }
-
     private Finding failed(DeviceRow device) {
-        long mirrors = mirrors(device);
+        long mirrors = cluster.mirrors(device.id());
         return new Finding(
                 mirrors == 0 ? Urgency.NOTICE : Urgency.DEGRADED,
                 "the device " + device.path() + " has failed",
@@ -256,27 +229,22 @@ public final class ServerDiagnosis {
                         : DeviceAdvice.failed(server, device.id(), cluster));
     }
 
-    private long mirrors(DeviceRow device) {
-        return cluster.usage().getOrDefault(device.id(), Usage.NONE).mirrors();
-    }
-
-    private String outlook(List<VolumeView> volumes, Map<VolumeId, VolumeCondition> conditions) {
+    private String outlook(List<ExaminedVolume> volumes) {
         if (!cluster.alive(server)) {
             return "";
         }
-        ClusterTables without = cluster.without(server);
+
         List<String> stopping = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         long affected = 0;
-        for (VolumeView volume : volumes) {
+        for (ExaminedVolume examined : volumes) {
+            VolumeView volume = examined.view();
             boolean here =
                     volume.locations().values().stream().anyMatch(at -> at.server().equals(server));
             affected += here ? 1 : 0;
-            VolumeCondition condition =
-                    Optional.ofNullable(conditions.get(volume.volume().id()))
-                            .orElseGet(() -> MirrorEstimate.of(volume, cluster));
+            VolumeCondition condition = examined.condition();
             boolean stopped = condition.usable() == 0 || condition.outage().isPresent();
-            if (stopped ? here : stopsWithout(volume, condition, without)) {
+            if (stopped ? here : isNeeded(volume, condition)) {
                 stopping.add(VolumeReference.of(volume));
             } else if (!stopped && condition.tolerance().isEmpty()) {
                 unknown.add(VolumeReference.of(volume));
@@ -299,14 +267,22 @@ public final class ServerDiagnosis {
     }
 
     /** Whether the volume's reads or writes depend on this server. */
-    private boolean stopsWithout(
-            VolumeView volume, VolumeCondition condition, ClusterTables without) {
+    private boolean isNeeded(VolumeView volume, VolumeCondition condition) {
         return condition
                         .tolerance()
                         .filter(tolerance -> tolerance.critical().contains(server))
                         .isPresent()
-                || MirrorEstimate.of(volume, without)
-                        .fault(VolumeFault.Kind.TOO_FEW_COPIES)
-                        .isPresent();
+                || volume.extents().stream()
+                        .anyMatch(extent ->
+                                otherCopies(volume, extent) < volume.volume().policy().minCopies());
+    }
+
+    private long otherCopies(VolumeView volume, ExtentRow extent) {
+        return extent.current().stream()
+                .map(mirror -> Objects.requireNonNull(volume.locations().get(mirror)))
+                .filter(at -> cluster.reachable(at) && !at.server().equals(server))
+                .map(LocationRow::server)
+                .distinct()
+                .count();
     }
 }

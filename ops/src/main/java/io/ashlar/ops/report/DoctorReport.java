@@ -1,5 +1,6 @@
 package io.ashlar.ops.report;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -9,13 +10,21 @@ import java.util.stream.Collectors;
  * @param checked the names of the checks that ran
  * @param problems the warnings, each with its remedy. Their kinds are disk, port, server, version,
  *     limit, clock, certificate, metadata, and those of {@link StatusReport}.
+ * @param warnings risks that may be intended, and do not affect the exit code
  */
-public record DoctorReport(List<String> checked, List<Warning> problems) implements Report {
+public record DoctorReport(
+        List<String> checked,
+        List<Warning> problems,
+        @JsonUnwrapped ClusterVersions running,
+        List<Warning> warnings)
+        implements Report {
 
     @Override
     public String text() {
-        return problems.isEmpty()
-                ? "no problems found; checked " + String.join(", ", checked)
-                : problems.stream().map(Warning::message).collect(Collectors.joining("\n"));
+        String found =
+                problems.isEmpty()
+                        ? "no problems found; checked " + String.join(", ", checked)
+                        : problems.stream().map(Warning::message).collect(Collectors.joining("\n"));
+        return found + Warning.text(warnings);
     }
 }

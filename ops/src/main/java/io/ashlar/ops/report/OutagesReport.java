@@ -1,33 +1,30 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.ops.explain.Conditions;
-import java.util.Optional;
 
 /**
- * The numbers of volumes that clients cannot use; empty if the metadata leader runs an earlier
- * version.
+ * The numbers of volumes that clients cannot use.
  *
  * @param volumesUnwritable those that are available, but whose writes wait or fail
  */
-public record OutagesReport(
-        Optional<Integer> volumesUnavailable, Optional<Integer> volumesUnwritable) {
+public record OutagesReport(int volumesUnavailable, int volumesUnwritable) {
 
-    /** Asks the metadata leader, if its status has a problem. */
+    /** Asks the metadata leader, if its status has a problem. Each outage causes one. */
     public static OutagesReport ask(MetadataClient metadata, Answer.Status status) {
-        Optional<Answer.Outages> outages = Conditions.outages(metadata, status);
-        return new OutagesReport(
-                outages.map(Answer.Outages::unavailable), outages.map(Answer.Outages::unwritable));
+        if (status.problems().isEmpty()) {
+            return new OutagesReport(0, 0);
+        }
+        Answer.Outages outages = metadata.ask(new Query.CountOutages(), Answer.Outages.class);
+        return new OutagesReport(outages.unavailable(), outages.unwritable());
     }
 
     /** Returns a line for the status, with its line break; empty if there is no outage. */
     String text() {
-        int unavailable = volumesUnavailable.orElse(0);
-        int unwritable = volumesUnwritable.orElse(0);
-        return unavailable + unwritable == 0
+        return volumesUnavailable + volumesUnwritable == 0
                 ? ""
                 : "\noutages   volumes unavailable %d, not writable %d"
-                        .formatted(unavailable, unwritable);
+                        .formatted(volumesUnavailable, volumesUnwritable);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.model.Problem;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
  * @param metadataPeers the state that each peer reports; omitted if the peers were not queried
  * @param volumesDegraded the number of volumes with too few in-sync mirrors
  * @param problems warnings, which name only the first few degraded volumes
- * @param balancer the state of the balancer; omitted if the metadata leader has none
+ * @param balancer the state of the balancer; omitted if it was not queried
  */
 public record StatusReport(
         String cluster,
@@ -41,69 +42,16 @@ public record StatusReport(
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BalanceSummary> balancer)
         implements Report {
 
-    /** Creates a report without the balancer's state. */
-    public StatusReport(
-            String cluster,
-            List<String> peers,
-            String leader,
-            long appliedIndex,
-            int volumes,
-            int servers,
-            int serversAlive,
-            int extentsBelowPolicy,
-            int extentsMoving,
-            long copyBytesPerSecond,
-            long repairAfterSeconds,
-            List<PeerReport> metadataPeers,
-            int volumesDegraded,
-            List<Warning> problems) {
-        this(
-                cluster,
-                peers,
-                leader,
-                appliedIndex,
-                volumes,
-                servers,
-                serversAlive,
-                extentsBelowPolicy,
-                extentsMoving,
-                copyBytesPerSecond,
-                repairAfterSeconds,
-                metadataPeers,
-                volumesDegraded,
-                problems,
-                Optional.empty());
-    }
-
-    /** Returns a copy with the balancer's state and problems. */
-    public StatusReport with(Optional<Answer.Balance> balance) {
-        List<Warning> all = new ArrayList<>(problems);
-        balance.ifPresent(known -> all.addAll(Warning.of(known.problems())));
-        return new StatusReport(
-                cluster,
-                peers,
-                leader,
-                appliedIndex,
-                volumes,
-                servers,
-                serversAlive,
-                extentsBelowPolicy,
-                extentsMoving,
-                copyBytesPerSecond,
-                repairAfterSeconds,
-                metadataPeers,
-                volumesDegraded,
-                all,
-                balance.map(BalanceSummary::of));
-    }
-
     /** Builds the report from the metadata group's answer. */
     public static StatusReport of(Answer.Status status) {
-        return of(status, List.of());
+        return of(status, List.of(), Optional.empty());
     }
 
-    /** Builds the report, including the state of each metadata peer. */
-    public static StatusReport of(Answer.Status status, List<PeerReport> peers) {
+    /** Builds the report, including the state of each metadata peer and of the balancer. */
+    public static StatusReport of(
+            Answer.Status status, List<PeerReport> peers, Optional<Answer.Balance> balance) {
+        List<Problem> problems = new ArrayList<>(status.problems());
+        balance.ifPresent(known -> problems.addAll(known.problems()));
         return new StatusReport(
                 status.cluster().toString(),
                 status.peers(),
@@ -118,7 +66,8 @@ public record StatusReport(
                 status.settings().repairAfter().toSeconds(),
                 peers,
                 status.volumesDegraded(),
-                Warning.of(status.problems()));
+                Warning.of(problems),
+                balance.map(BalanceSummary::of));
     }
 
     @Override

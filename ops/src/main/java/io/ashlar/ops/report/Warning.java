@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  */
 public record Warning(String kind, String subject, String message) {
 
-    static List<Warning> of(List<Problem> problems) {
+    public static List<Warning> of(List<Problem> problems) {
         return problems.stream().map(p -> new Warning(p.kind(), p.subject(), p.message())).toList();
     }
 

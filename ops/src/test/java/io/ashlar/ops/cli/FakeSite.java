@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -84,9 +83,6 @@ final class FakeSite implements MetadataClient {
 
     /** Runs before each query of a client. */
     Consumer<Query> beforeQuery = _ -> {};
-
-    /** Whether the leader runs a version without the queries for health. */
-    boolean outdated;
 
     FakeSite(int count) {
         for (int i = 0; i < count; i++) {
@@ -314,13 +310,7 @@ final class FakeSite implements MetadataClient {
     @Override
     public synchronized Answer ask(Query query) {
         beforeQuery.accept(query);
-        if (outdated
-                && (query instanceof Query.ShowConditions
-                        || query instanceof Query.CountOutages
-                        || query instanceof Query.ListHostPaths
-                        || query instanceof Query.ShowServerPaths)) {
-            return new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown query");
-        }
+
         return Reader.answer(catalog.tables(), group(), () -> peersDown, query);
     }
 

@@ -1,7 +1,6 @@
 package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.raft.PeerState;
@@ -50,20 +49,6 @@ class HealthCliTest extends OnFakeSite {
         assertContains(ashlar("explain"), "the state of server-2 is not known yet");
         site.settle();
         assertContains(ashlar("explain"), "the cluster is healthy");
-    }
-
-    @Test
-    void withAnEarlierLeaderOnlyTheMirrorsAreKnown() throws IOException {
-        create("db", 3);
-        site.stop("server-3");
-        site.outdated = true;
-        assertContains(ashlar("volume list"), "degraded 2/3");
-        assertContains(condition(), "'readable':'unknown','writable':'unknown'");
-        assertFalse(json(0, "status").path("volumesUnavailable").isNumber());
-        assertContains(
-                ashlar("explain db"),
-                "1 more server. Writes would wait after the failure of 1 server. This counts only mirrors");
-        assertContains(ashlar("explain"), "server-3 is down");
     }
 
     @Test

@@ -102,9 +102,6 @@ class HostRemediesTest extends Remedies {
                 ashlar("explain db"),
                 "has 1 path to db.",
                 "Host nqn.reader is not connected to db@s.");
-
-        site.outdated = true;
-        assertContains(ashlar("volume show db"), "paths of " + HOST + " to db: unknown");
     }
 
     @ParameterizedTest

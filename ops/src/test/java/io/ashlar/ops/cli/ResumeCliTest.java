@@ -253,12 +253,10 @@ class ResumeCliTest extends OnFakeSite {
     }
 
     @Test
-    void refusesBadNamesAndAnEarlierLeader() {
+    void refusesBadNames() {
         loseTheSite();
         assertRefused(1, "--accept-loss --without server-3,sever-2", "no server 'sever-2'");
         assertRefused(1, "--accept-loss --without Server_3", "Server_3");
         assertRefused(1, "--accept-loss --operator=", "the operator must be");
-        site.outdated = true;
-        assertRefused(1, "--accept-loss", "runs an earlier version");
     }
 }

@@ -161,7 +161,6 @@ class SnapshotCliTest extends CommandRunner {
         Overview overview = Overview.ask(catalog, List::of);
 
         assertTrue(overview.troubles().toString().contains("data"), overview.troubles()::toString);
-        assertTrue(overview.volumes().volumes().stream().noneMatch(VolumeRow::deleted));
     }
 
     @Test

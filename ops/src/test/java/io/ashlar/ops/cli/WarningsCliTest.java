@@ -114,13 +114,16 @@ class WarningsCliTest extends CommandRunner {
         catalog.expire(1);
         now += 10 * DAY;
 
-        ClusterTables cluster =
-                ClusterTables.of(catalog.servers(), catalog.tables().cluster().settings());
+        ClusterTables cluster = ClusterTables.ask(catalog);
         VolumeView db = catalog.volume("db");
         for (Explanation explanation :
                 List.of(
-                        ServerDiagnosis.of(catalog.process(1).server(), cluster, List.of(db)),
-                        VolumeDiagnosis.of(db, cluster))) {
+                        ServerDiagnosis.ask(
+                                catalog,
+                                catalog.process(1).server(),
+                                cluster,
+                                List.of(db.volume().id())),
+                        VolumeDiagnosis.ask(catalog, db, cluster))) {
             String text = explanation.toString();
             assertTrue(
                     text.contains(

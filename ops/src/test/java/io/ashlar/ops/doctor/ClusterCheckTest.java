@@ -5,6 +5,8 @@ import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.ops.report.ClusterVersions;
+import java.util.Map;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -38,7 +40,12 @@ class ClusterCheckTest {
 
     private List<String> found(int closedPort) {
         Answer.Servers servers = catalog.servers();
-        return ClusterCheck.of(servers, address -> address.port() != closedPort).stream()
+        return ClusterCheck.of(
+                        servers,
+                        servers.problems(),
+                        ClusterVersions.of(Map.of(), servers),
+                        address -> address.port() != closedPort)
+                .stream()
                 .map(warning -> warning.kind() + " " + warning.subject())
                 .toList();
     }

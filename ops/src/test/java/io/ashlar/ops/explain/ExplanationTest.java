@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.ServerLoad;
+import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterId;
@@ -51,6 +53,7 @@ class ExplanationTest {
             catalog.register(i, "server-" + i, "zone-" + i, device(i, "/disk" + i, GIB));
         }
         catalog.create("db", 64 << 20, 2);
+        reportKeys(Set.of());
     }
 
     private static ServerId server(int number) {
@@ -62,13 +65,15 @@ class ExplanationTest {
     }
 
     private ClusterTables cluster() {
-        return ClusterTables.of(
-                (Answer.Servers) catalog.ask(new Query.ListServers(true)),
-                ((Answer.Status) catalog.ask(new Query.ShowStatus())).settings());
+        return ClusterTables.ask(catalog);
+    }
+
+    private List<ExaminedVolume> examined(List<VolumeView> views) {
+        return ExaminedVolume.ask(catalog, views.stream().map(view -> view.volume().id()).toList());
     }
 
     private Explanation volume() {
-        return VolumeDiagnosis.of(view(), cluster());
+        return VolumeDiagnosis.ask(catalog, view(), cluster());
     }
 
     /** The server of the volume's first or second mirror. */
@@ -151,9 +156,8 @@ class ExplanationTest {
     void aCommandInAPathIsNoRemedy() {
         String path = "/'ashlar server remove server-1'";
         catalog.register(4, "server-4", "zone-4", device(4, path, GIB));
-        var space = new ServerReport.DeviceSpace(new DeviceId(new UUID(4, 4)), GIB, 0);
-        catalog.heartbeat(4, new ServerReport("1", List.of(), List.of(space)));
-        assertEquals(List.of(List.of()), remedies());
+        report(4, 0, Set.of());
+        assertEquals(List.of(List.of()), remedies(cluster().problems().toArray(Problem[]::new)));
     }
 
     @Test
@@ -241,13 +245,17 @@ class ExplanationTest {
                         0,
                         new VolumePolicy(2, 1).withKey(Optional.of(key))));
         VolumeView secret = ((Answer.Volume) catalog.ask(new Query.ShowVolume("secret"))).view();
-        assertEquals(Urgency.HEALTHY, VolumeDiagnosis.of(secret, cluster()).urgency());
+        assertEquals(Urgency.HEALTHY, VolumeDiagnosis.ask(catalog, secret, cluster()).urgency());
         reportKeys(Set.of());
-        Explanation locked = VolumeDiagnosis.of(secret, cluster());
+        Explanation locked = VolumeDiagnosis.ask(catalog, secret, cluster());
         assertEquals(Urgency.STOPPED, locked.urgency());
         assertTrue(locked.findings().getFirst().why().contains("'2026'"), locked::toString);
-        List<Explanation> troubles = ClusterDiagnosis.of(cluster(), List.of(secret, view()));
-        assertEquals(1, troubles.size(), troubles::toString);
+        List<Explanation> troubles =
+                ClusterDiagnosis.of(cluster(), examined(List.of(secret, view())));
+        assertEquals(
+                1,
+                troubles.stream().filter(one -> one.subject().equals("cluster")).count(),
+                troubles::toString);
         assertTrue(
                 troubles.getFirst().findings().getFirst().what().contains("secret"),
                 troubles::toString);
@@ -256,11 +264,24 @@ class ExplanationTest {
 
     /** Sends a heartbeat from each server that reports these master keys. */
     private void reportKeys(Set<MasterId> keys) {
-        ServerReport report =
-                ServerReport.NONE.withAbilities(ServerReport.ABILITIES).withMasterKeys(keys);
         for (int i = 1; i <= 3; i++) {
-            catalog.heartbeat(i, report);
+            report(i, GIB, keys);
         }
+    }
+
+    private void report(int number, long free, Set<MasterId> keys) {
+        report(number, number, new DeviceId(new UUID(4, number)), free, keys);
+    }
+
+    private void report(int number, long nonce, DeviceId device, long free, Set<MasterId> keys) {
+        var space = new ServerReport.DeviceSpace(device, GIB - free, free);
+        var checks = new DeviceChecks(List.of(device), List.of(), List.of(), List.of());
+        ServerReport report =
+                new ServerReport("1", List.of(), List.of(space))
+                        .withAbilities(ServerReport.ABILITIES)
+                        .withMasterKeys(keys)
+                        .withLoad(ServerLoad.NONE.withDeviceChecks(checks));
+        catalog.ask(new Query.Heartbeat(server(number), nonce, report));
     }
 
     private Finding finding(String what) {
@@ -296,14 +317,17 @@ class ExplanationTest {
 
     @Test
     void theLeaderDecidesWhetherAVolumeIsStoppedIfTheTablesAreOlder() {
-        reportKeys(Set.of());
-        ClusterTables allDown = cluster().without(holderOf(0)).without(holderOf(1));
-        assertNotEquals(Urgency.STOPPED, VolumeDiagnosis.ask(catalog, view(), allDown).urgency());
-
         ClusterTables allUp = cluster();
         expire(holderOf(0));
         expire(holderOf(1));
         assertEquals(Urgency.STOPPED, VolumeDiagnosis.ask(catalog, view(), allUp).urgency());
+
+        ClusterTables allDown = cluster();
+        for (int i = 1; i <= 3; i++) {
+            catalog.submit(new Command.ReturnServer(server(i), i));
+        }
+        reportKeys(Set.of());
+        assertNotEquals(Urgency.STOPPED, VolumeDiagnosis.ask(catalog, view(), allDown).urgency());
     }
 
     @Test
@@ -322,15 +346,13 @@ class ExplanationTest {
     void reportsAFullDeviceWithHealthyVolumes() {
         ServerId server = holderOf(0);
         int number = Integer.parseInt(server.name().substring("server-".length()));
-        ServerReport.DeviceSpace space =
-                new ServerReport.DeviceSpace(new DeviceId(new UUID(4, number)), GIB, 4096);
-        catalog.heartbeat(number, new ServerReport("1", List.of(), List.of(space)));
+        report(number, 4096, Set.of());
         List<Explanation> troubles = ClusterDiagnosis.of(cluster(), List.of());
         assertEquals(1, troubles.size(), troubles::toString);
         assertTrue(
                 troubles.getFirst().findings().getFirst().what().endsWith("writes are refused"),
                 troubles::toString);
-        assertEquals(1, ClusterDiagnosis.of(cluster(), List.of(view())).size());
+        assertEquals(1, ClusterDiagnosis.of(cluster(), examined(List.of(view()))).size());
         assertEquals(Urgency.AT_RISK, volume().urgency());
     }
 
@@ -338,15 +360,13 @@ class ExplanationTest {
     void saysThatARepairHasNoSpace() {
         expire(holderOf(1));
         for (int number = 1; number <= 3; number++) {
-            var space =
-                    new ServerReport.DeviceSpace(new DeviceId(new UUID(4, number)), GIB, GIB / 20);
-            catalog.heartbeat(number, new ServerReport("1", List.of(), List.of(space)));
+            report(number, GIB / 20, Set.of());
         }
 
         String volume = volume().toString();
         assertTrue(volume.contains("the repair of volume 'db' waits for space: it needs"), volume);
         assertFalse(volume.contains("the mirror is rebuilt on another server"), volume);
-        String all = ClusterDiagnosis.of(cluster(), List.of(view())).toString();
+        String all = ClusterDiagnosis.of(cluster(), examined(List.of(view()))).toString();
         assertTrue(all.contains("wait for space"), all);
     }
 
@@ -359,6 +379,7 @@ class ExplanationTest {
         OfferedDevice disk =
                 new OfferedDevice(new DeviceId(new UUID(4, 44)), "/disk" + number, GIB);
         catalog.submit(registration(number, number + 10, "zone", disk));
+        report(number, number + 10, disk.id(), GIB, Set.of());
         Finding finding = volume().findings().getFirst();
         assertTrue(finding.why().contains("has failed"), finding.why());
         assertTrue(finding.todo().startsWith("The disk has already been replaced"), finding.todo());
@@ -367,9 +388,11 @@ class ExplanationTest {
     @Test
     void aServerSaysWhichVolumesItsLossWouldStop() {
         leaveTheSecondBehind();
-        Explanation one = ServerDiagnosis.of(holderOf(0), cluster(), List.of(view()));
+        Explanation one =
+                ServerDiagnosis.ask(catalog, holderOf(0), cluster(), List.of(view().volume().id()));
         assertTrue(one.outlook().contains("db would stop"), one.outlook());
-        Explanation other = ServerDiagnosis.of(holderOf(1), cluster(), List.of(view()));
+        Explanation other =
+                ServerDiagnosis.ask(catalog, holderOf(1), cluster(), List.of(view().volume().id()));
         assertTrue(other.outlook().endsWith("stay available."), other.outlook());
     }
 
@@ -385,7 +408,7 @@ class ExplanationTest {
                         .map(name ->
                                 ((Answer.Volume) catalog.ask(new Query.ShowVolume(name))).view())
                         .toList();
-        List<Explanation> troubles = ClusterDiagnosis.of(cluster(), all);
+        List<Explanation> troubles = ClusterDiagnosis.of(cluster(), examined(all));
         assertEquals(
                 List.of("server " + gone), troubles.stream().map(Explanation::subject).toList());
         assertEquals(
@@ -404,16 +427,15 @@ class ExplanationTest {
                         .filter(s -> !s.equals(holderOf(0)) && !s.equals(holderOf(1)))
                         .findFirst()
                         .orElseThrow();
-        Explanation one = ServerDiagnosis.of(third, cluster(), List.of(view()));
+        Explanation one =
+                ServerDiagnosis.ask(catalog, third, cluster(), List.of(view().volume().id()));
         assertEquals(Urgency.HEALTHY, one.urgency());
         assertEquals("It holds no mirrors and can be stopped safely.", one.outlook());
     }
 
     @Test
     void saysThatWritesWaitBelowTheMinimumOfCopies() {
-        for (int i = 1; i <= 3; i++) {
-            catalog.heartbeat(i, ServerReport.NONE.withAbilities(ServerReport.ABILITIES));
-        }
+
         VolumePolicy policy = view().volume().policy();
         catalog.submit(
                 new Command.ConfigureVolume(view().volume().id(), policy, policy.withMinCopies(2)));
@@ -433,7 +455,7 @@ class ExplanationTest {
                 overview.troubles().getFirst().findings().getFirst().what());
         assertEquals(
                 List.of(ProblemKind.WRITES_WAIT.id(), ProblemKind.DEGRADED.id()),
-                overview.status().problems().stream().map(Problem::kind).toList());
+                overview.cluster().problems().stream().map(Problem::kind).toList());
     }
 
     @Test

@@ -85,12 +85,7 @@ public final class SiteResume {
     private Answer.Servers awaitReports() {
         for (Polling polling = new Polling(); ; polling.pause()) {
             Answer.Servers servers = servers();
-            if (metadata.ask(new Query.ShowConditions(List.of())) instanceof Answer.Rejected no
-                    && no.code() == ErrorCode.WRONG_VERSION) {
-                throw new StorageException(
-                        ErrorCode.WRONG_VERSION,
-                        "the metadata leader runs an earlier version: upgrade it, or use 'ashlar volume override' for each extent");
-            }
+
             Optional<DeviceRow> silent =
                     servers.devices().stream()
                             .filter(device -> isUnreported(servers, device))
@@ -155,7 +150,8 @@ public final class SiteResume {
                     .ifPresent(views::add);
         }
         views.addAll(new VolumeLookup(cluster).withoutName());
-        Map<VolumeId, VolumeCondition> conditions = Conditions.ofViews(metadata, views);
+        Map<VolumeId, VolumeCondition> conditions =
+                Conditions.of(metadata, views.stream().map(view -> view.volume().id()).toList());
         for (VolumeView view : views) {
             Optional.ofNullable(conditions.get(view.volume().id()))
                     .ifPresent(found -> sort(view, found));

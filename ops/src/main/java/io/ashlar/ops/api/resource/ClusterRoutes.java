@@ -165,7 +165,7 @@ final class ClusterRoutes {
     private static Health health(MetadataClient metadata) {
         Answer.Status answer = metadata.ask(new Query.ShowStatus(), Answer.Status.class);
         Answer.Servers servers = metadata.serverDetails();
-        StatusReport status = StatusReport.of(answer).with(BalanceSummary.ask(metadata));
+        StatusReport status = StatusReport.of(answer, List.of(), BalanceSummary.ask(metadata));
         OutagesReport outages = OutagesReport.ask(metadata, answer);
         List<String> unknown = Conditions.unreported(servers).stream().map(ServerId::name).toList();
         return new Health(
@@ -181,8 +181,8 @@ final class ClusterRoutes {
                 status.serversAlive(),
                 status.volumes(),
                 status.volumesDegraded(),
-                outages.volumesUnavailable(),
-                outages.volumesUnwritable(),
+                Optional.of(outages.volumesUnavailable()),
+                Optional.of(outages.volumesUnwritable()),
                 unknown,
                 status.problems());
     }

@@ -6,7 +6,6 @@ import static io.ashlar.ops.api.route.Access.READ;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.ops.action.volume.VolumePublication;
@@ -152,9 +151,7 @@ final class PublicationRoutes {
     private static List<Publication> list(Call call) {
         VolumePublication target = target(call);
         List<HostPaths> paths =
-                Conditions.ofHosts(
-                        query -> call.cluster().ask(query, Answer.HostPathList.class),
-                        call.cluster().volumeOrRetained(call.volume()));
+                Conditions.ofHosts(call.cluster(), call.cluster().volumeOrRetained(call.volume()));
         return Stream.concat(
                         target.hosts().stream()
                                 .map(host ->

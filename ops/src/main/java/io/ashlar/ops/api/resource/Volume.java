@@ -104,7 +104,7 @@ record Volume(
     /** Describes listed volumes with their health. */
     static List<Volume> of(Call call, Answer.Volumes listed) {
         Map<VolumeId, VolumeContent> contents = contents(call, listed);
-        Map<VolumeId, VolumeCondition> conditions = Conditions.of(call.cluster()::ask, listed);
+        Map<VolumeId, VolumeCondition> conditions = Conditions.of(call.cluster(), listed);
         Function<VolumeId, Optional<List<ClientReport>>> clients =
                 ClientReport.ask(
                         call.cluster()::ask, listed.volumes().stream().map(VolumeRow::id).toList());

@@ -4,6 +4,7 @@ import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
 import static io.ashlar.ops.api.route.Access.READ;
 import static io.ashlar.ops.api.route.Access.READ_CLUSTER;
 
+import io.ashlar.ops.explain.ClusterTables;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -35,7 +36,6 @@ import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Policy;
 import io.ashlar.ops.api.route.Route;
-import io.ashlar.ops.explain.Overview;
 import io.ashlar.ops.explain.VolumeDiagnosis;
 import io.ashlar.ops.report.HandoverReport;
 import io.ashlar.ops.report.NbdUris;
@@ -339,7 +339,7 @@ final class VolumeRoutes {
     private static Diagnosis explain(Call call) {
         VolumeView view = call.cluster().volumeOrRetained(call.volume());
         return Diagnosis.of(
-                VolumeDiagnosis.ask(call.cluster(), view, Overview.cluster(call.cluster())));
+                VolumeDiagnosis.ask(call.cluster(), view, ClusterTables.ask(call.cluster())));
     }
 
     static Volume change(Call call, VolumeSettings wanted) {

@@ -32,7 +32,7 @@ public interface ClusterCalls extends MetadataClient {
 
     /** Returns the conditions of listed volumes; none if the leader runs an earlier version. */
     default Map<VolumeId, VolumeCondition> conditions(Answer.Volumes listed) {
-        return Conditions.of(this::ask, listed);
+        return Conditions.of(this, listed);
     }
 
     /** Lists snapshots page by page. */
