@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.ops.csi.service.ClusterCalls;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.id.SnapshotName;
@@ -23,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements the CSI driver's {@link Cluster} with a metadata client and the shared operations in
- * {@code io.ashlar.ops.action}.
+ * Implements the CSI driver's {@link ClusterCalls} with a metadata client and the shared operations
+ * in {@code io.ashlar.ops.action}.
  */
-public final class CsiCluster implements Cluster {
+public final class CsiCluster implements ClusterCalls {
     private static final Logger LOG = LoggerFactory.getLogger(CsiCluster.class);
 
     private final MetadataClient metadata;

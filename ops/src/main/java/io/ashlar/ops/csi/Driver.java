@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.ops.csi.service.ClusterCalls;
 import csi.v1.Csi.ControllerGetCapabilitiesRequest;
 import io.ashlar.grpc.UnixServer;
 import io.ashlar.ops.cluster.MetadataRequests;
@@ -125,7 +126,7 @@ public final class Driver implements AutoCloseable {
      * @param topology whether to report zones to Kubernetes
      */
     public static Driver start(
-            Cluster cluster,
+            ClusterCalls cluster,
             Supplier<MasterKeys> keys,
             Mode mode,
             boolean topology,
@@ -220,7 +221,7 @@ public final class Driver implements AutoCloseable {
     }
 
     private static Claims claims(
-            Cluster cluster,
+            ClusterCalls cluster,
             Supplier<MasterKeys> keys,
             OperationLocks locks,
             DriverOptions options,
@@ -253,7 +254,8 @@ public final class Driver implements AutoCloseable {
         };
     }
 
-    private static Sharing sharing(Cluster cluster, DriverOptions options, List<Runnable> stops) {
+    private static Sharing sharing(
+            ClusterCalls cluster, DriverOptions options, List<Runnable> stops) {
         if (options.shares().isEmpty()) {
             return Sharing.NONE;
         }

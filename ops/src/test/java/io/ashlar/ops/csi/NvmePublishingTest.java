@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi;
 
+import io.ashlar.ops.csi.service.ClusterCalls;
 import csi.v1.Csi.ControllerServiceCapability;
 import csi.v1.Csi.ControllerUnpublishVolumeRequest;
 import csi.v1.Csi.ControllerPublishVolumeResponse;
@@ -47,7 +48,8 @@ class NvmePublishingTest {
     private static final String NQN =
             "nqn.2026-12.io.ashlar:00000000-0000-0001-0000-000000000002:1";
 
-    private final Cluster cluster = new CsiCluster(MemoryCluster.withTwoVolumes(), Optional::empty);
+    private final ClusterCalls cluster =
+            new CsiCluster(MemoryCluster.withTwoVolumes(), Optional::empty);
     private final NvmePublications publications = new NvmePublications(cluster, NODE);
     private final MemoryApi api = new MemoryApi();
     private final Methods methods = new Methods();

@@ -287,17 +287,8 @@ public final class Volumes {
                     "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
         }
         Map<String, String> labels = Map.of(ContentSource.LABEL, ContentSource.id(name, from));
-        try {
-            return new VolumeCreation(cluster, settings(wanted), labels)
-                    .createClone(from, name, size, policy);
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            // A peer may be too old for labels. The clone's parent then identifies its source.
-            return new VolumeCreation(cluster, settings(wanted), Map.of())
-                    .createClone(from, name, size, policy);
-        }
+        return new VolumeCreation(cluster, settings(wanted), labels)
+                .createClone(from, name, size, policy);
     }
 
     // ---- deleting, changing and capacity ----
@@ -314,7 +305,7 @@ public final class Volumes {
                     try {
                         claims.delete(name);
                     } catch (StorageException e) {
-                        // It was protected meanwhile, or an older leader cannot keep its snapshots.
+                        // It was protected meanwhile.
                         if (e.code() == ErrorCode.CONFLICT) {
                             throw new CallFailure(
                                     Status.FAILED_PRECONDITION, String.valueOf(e.getMessage()));

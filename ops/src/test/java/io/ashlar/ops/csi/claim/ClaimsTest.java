@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.claim;
 
+import io.ashlar.ops.csi.service.ClusterCalls;
 import com.google.protobuf.Message;
 import csi.v1.Csi.DeleteVolumeRequest;
 import csi.v1.Csi.VolumeContentSource;
@@ -32,7 +33,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.backup.SampleBackups;
-import io.ashlar.ops.csi.Cluster;
 import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.CsiRequests;
 import io.ashlar.ops.csi.FakeApiServer;
@@ -86,7 +86,7 @@ class ClaimsTest {
     /** Another process's command, which takes effect just before CreateVolume reads its result. */
     private Optional<Command> concurrent = Optional.empty();
 
-    private final Cluster cluster = new CsiCluster(client, Optional::empty);
+    private final ClusterCalls cluster = new CsiCluster(client, Optional::empty);
     private final OperationLocks locks = new OperationLocks();
     private final Restores restores =
             new Restores(

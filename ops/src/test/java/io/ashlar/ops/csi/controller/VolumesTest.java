@@ -1,5 +1,7 @@
 package io.ashlar.ops.csi.controller;
 
+import io.ashlar.common.value.Copy;
+import io.ashlar.ops.csi.service.ClusterCalls;
 import csi.v1.Csi.ControllerExpandVolumeResponse;
 import csi.v1.Csi.ControllerExpandVolumeRequest;
 import csi.v1.Csi.CapacityRange;
@@ -12,8 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
@@ -22,7 +22,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.csi.Cluster;
 import io.ashlar.ops.csi.CsiRequests;
 import io.ashlar.ops.csi.claim.Claims;
 import io.ashlar.ops.csi.claim.EarlierBackups;
@@ -73,10 +72,11 @@ class VolumesTest {
         SOURCES.stream().flatMap(id -> SnapshotName.of(id).stream()).forEach(cluster::take);
     }
 
+    /** The clones of early releases have no label that names their source. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aRepeatedCreationSucceedsOnlyWithTheSameSource(boolean labelsAreSupported) {
-        cluster.labelsAreSupported = labelsAreSupported;
+    void aRepeatedCreationSucceedsOnlyWithTheSameSource(boolean labelsAreStored) {
+        cluster.labelsAreStored = labelsAreStored;
         for (String source : SOURCES) {
             String name = "claim-" + SOURCES.indexOf(source);
             create(name, source);
@@ -152,10 +152,10 @@ class VolumesTest {
     }
 
     /** Plays the coordinators of a {@link MemoryCluster}. */
-    private static final class FakeCluster implements Cluster {
+    private static final class FakeCluster implements ClusterCalls {
 
         private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
-        private boolean labelsAreSupported = true;
+        private boolean labelsAreStored = true;
 
         VolumeRow row(String volume) {
             return this.volume(volume).volume();
@@ -176,10 +176,11 @@ class VolumesTest {
 
         @Override
         public Answer submit(Command command) {
-            if (!labelsAreSupported
-                    && command instanceof Command.CloneSnapshot clone
-                    && !clone.labels().isEmpty()) {
-                throw new StorageException(ErrorCode.WRONG_VERSION, "a peer is older");
+            if (!labelsAreStored && command instanceof Command.CloneSnapshot clone) {
+                return catalog.submit(
+                        Copy.of(Command.CloneSnapshot.class, clone)
+                                .with(Command.CloneSnapshot::labels, Map.of())
+                                .build());
             }
             return catalog.submit(command);
         }
