@@ -11,9 +11,7 @@ import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -35,16 +33,14 @@ import java.util.regex.Pattern;
 public record TextFile(Path path, List<String> lines) {
 
     private static final int MAX_BYTES = 16 << 20;
-    private static final int HEAD = 4;
+    private static final int HEAD_BYTES = 4;
+    private static final char MARK = '\uFEFF';
 
     private static final Pattern LINE_END = Pattern.compile("\\R");
     private static final Pattern SPACE = Pattern.compile("[\\p{Z}\\t]");
     private static final Pattern INVISIBLE =
             Pattern.compile("[\\x{200B}-\\x{200D}\\x{2060}\\x{FEFF}]");
     private static final Pattern NO_TEXT = Pattern.compile("[\\x00-\\x08\\x0E-\\x1F]");
-
-    /** An encoding, and the length of its byte-order mark. */
-    private record Encoding(Charset charset, int mark) {}
 
     /** Copies the list. */
     public TextFile {
@@ -71,11 +67,15 @@ public record TextFile(Path path, List<String> lines) {
     public static BufferedReader open(Path path) throws IOException {
         InputStream in = new BufferedInputStream(Files.newInputStream(path));
         try {
-            in.mark(HEAD);
-            Encoding encoding = encoding(in.readNBytes(HEAD));
+            in.mark(HEAD_BYTES);
+            Charset charset = charset(in.readNBytes(HEAD_BYTES));
             in.reset();
-            in.skipNBytes(encoding.mark);
-            return new BufferedReader(new InputStreamReader(in, encoding.charset));
+            BufferedReader text = new BufferedReader(new InputStreamReader(in, charset));
+            text.mark(1);
+            if (text.read() != MARK) {
+                text.reset();
+            }
+            return text;
         } catch (IOException e) {
             in.close();
             throw e;
@@ -106,58 +106,33 @@ public record TextFile(Path path, List<String> lines) {
     }
 
     private static List<String> lines(Path path, byte[] bytes) {
-        Encoding encoding = encoding(bytes);
-        ByteBuffer in = ByteBuffer.wrap(bytes).position(encoding.mark);
+        Charset charset = charset(bytes);
         CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-        CharsetDecoder decoder =
-                encoding.charset
-                        .newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPORT)
-                        .onUnmappableCharacter(CodingErrorAction.REPORT);
-        CoderResult result = decoder.decode(in, out, true);
+        CoderResult result = charset.newDecoder().decode(ByteBuffer.wrap(bytes), out, true);
         String text = out.flip().toString();
         List<String> lines = Arrays.asList(LINE_END.split(text, -1));
         if (result.isError()) {
-            throw wrong(
-                    path, lines.size(), "is not " + encoding.charset + "; save the file as UTF-8");
+            throw wrong(path, lines.size(), "is not " + charset + "; save the file as UTF-8");
         }
         for (int i = 0; i < lines.size(); i++) {
             if (NO_TEXT.matcher(lines.get(i)).find()) {
-                throw wrong(path, i + 1, "is not text");
+                throw wrong(path, i + 1, "is not text; save the file as UTF-8");
             }
         }
         return lines.stream().map(TextFile::plain).toList();
     }
 
-    /**
-     * Detects the encoding. Without a byte-order mark, zero bytes indicate UTF-16, because UTF-8
-     * text has none.
-     */
-    private static Encoding encoding(byte[] bytes) {
-        int first = at(bytes, 0);
-        int second = at(bytes, 1);
-        if (first == 0xEF && second == 0xBB && at(bytes, 2) == 0xBF) {
-            return new Encoding(StandardCharsets.UTF_8, 3);
+    /** UTF-8 text begins neither with a byte of UTF-16's byte-order mark, nor with zero bytes. */
+    private static Charset charset(byte[] bytes) {
+        if (bytes.length > 0 && (bytes[0] == (byte) 0xFE || bytes[0] == (byte) 0xFF)) {
+            return StandardCharsets.UTF_16;
         }
-        if (first == 0xFF && second == 0xFE) {
-            return new Encoding(StandardCharsets.UTF_16LE, 2);
+        for (int i = 0; i < Math.min(bytes.length, HEAD_BYTES); i++) {
+            if (bytes[i] == 0) {
+                return i % 2 == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
+            }
         }
-        if (first == 0xFE && second == 0xFF) {
-            return new Encoding(StandardCharsets.UTF_16BE, 2);
-        }
-        int[] zeros = new int[2];
-        for (int i = 0; i < bytes.length; i++) {
-            zeros[i % 2] += bytes[i] == 0 ? 1 : 0;
-        }
-        if (zeros[0] == zeros[1]) {
-            return new Encoding(StandardCharsets.UTF_8, 0);
-        }
-        return new Encoding(
-                zeros[0] > zeros[1] ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE, 0);
-    }
-
-    private static int at(byte[] bytes, int index) {
-        return index < bytes.length ? bytes[index] & 0xFF : -1;
+        return StandardCharsets.UTF_8;
     }
 
     private static String plain(String line) {
