@@ -28,6 +28,11 @@
       <artifactId>metrics-jmx</artifactId>
     </dependency>
     <dependency>
+      <!-- Converts the traditional formats of private keys. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

@@ -1,9 +1,12 @@
 package io.ashlar.common.config;
 
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.ASN1Sequence;
+import java.io.IOException;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -29,10 +32,6 @@ record PemFile(Path path, List<Block> blocks) {
 
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([^-\\n]+)-----\\n(.*?)-----END \\1-----", Pattern.DOTALL);
-
-    private static final byte SEQUENCE = 0x30;
-    private static final byte OCTETS = 0x04;
-    private static final byte[] VERSION_ZERO = {0x02, 0x01, 0x00};
 
     /**
      * The content between a BEGIN line and its END line.
@@ -93,14 +92,13 @@ record PemFile(Path path, List<Block> blocks) {
     }
 
     private PrivateKey key(Block block, PublicKey publicKey) {
-        byte[] bytes = bytes(block);
         try {
             return KeyFactory.getInstance(publicKey.getAlgorithm())
                     .generatePrivate(
                             new PKCS8EncodedKeySpec(
                                     block.label.equals("PRIVATE KEY")
-                                            ? bytes
-                                            : wrapped(bytes, publicKey.getEncoded())));
+                                            ? bytes(block)
+                                            : wrapped(block, publicKey)));
         } catch (GeneralSecurityException e) {
             throw invalid(
                     "does not belong to the certificate beside it, whose key is of the kind "
@@ -111,58 +109,32 @@ record PemFile(Path path, List<Block> blocks) {
     /**
      * Converts an {@code RSA PRIVATE KEY} (RFC 8017) or {@code EC PRIVATE KEY} (RFC 5915) to PKCS
      * #8 (RFC 5208). That form prefixes the key with an algorithm identifier, which is copied from
-     * the public key (RFC 5280, SubjectPublicKeyInfo).
+     * the public key. Only these formats load Bouncy Castle, whose signed jar is slow to open.
      */
-    private static byte[] wrapped(byte[] key, byte[] publicKey) {
-        int start = contentAt(publicKey, 0);
-        int content = contentAt(publicKey, start);
-        int length = lengthAt(publicKey, start);
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(VERSION_ZERO);
-        out.write(publicKey, start, content + length - start);
-        out.writeBytes(element(OCTETS, key));
-        return element(SEQUENCE, out.toByteArray());
-    }
-
-    private static int contentAt(byte[] der, int element) {
-        int length = der[element + 1];
-        return element + 2 + (length < 0 ? length & 0x7F : 0);
-    }
-
-    private static int lengthAt(byte[] der, int element) {
-        int first = der[element + 1];
-        if (first >= 0) {
-            return first;
+    private byte[] wrapped(Block block, PublicKey publicKey) {
+        if (bytes(block).length == 0) {
+            throw invalid("has an empty " + block.label);
         }
-        int length = 0;
-        for (int i = element + 2; i < contentAt(der, element); i++) {
-            length = (length << 8) | (der[i] & 0xFF);
+        try {
+            return new PrivateKeyInfo(
+                            SubjectPublicKeyInfo.getInstance(publicKey.getEncoded()).getAlgorithm(),
+                            ASN1Sequence.getInstance(bytes(block)))
+                    .getEncoded();
+        } catch (IOException | IllegalArgumentException e) {
+            throw damaged(block, e);
         }
-        return length;
-    }
-
-    private static byte[] element(byte kind, byte[] content) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(kind);
-        // DER requires the shortest encoding of the length. No key needs more than two length
-        // bytes.
-        if (content.length > 0xFF) {
-            out.write(0x82);
-            out.write(content.length >> 8);
-        } else if (content.length > 0x7F) {
-            out.write(0x81);
-        }
-        out.write(content.length);
-        out.writeBytes(content);
-        return out.toByteArray();
     }
 
     private byte[] bytes(Block block) {
         try {
             return Base64.getMimeDecoder().decode(block.body);
         } catch (IllegalArgumentException e) {
-            throw invalid("has a damaged " + block.label + ": " + e.getMessage());
+            throw damaged(block, e);
         }
+    }
+
+    private StorageException damaged(Block block, Exception e) {
+        return invalid("has a damaged " + block.label + ": " + e.getMessage());
     }
 
     private StorageException invalid(String why) {

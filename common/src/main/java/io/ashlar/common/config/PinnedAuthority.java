@@ -58,7 +58,7 @@ public final class PinnedAuthority implements X509TrustManager {
             throw new CertificateException(
                     "its chain has no authority with the fingerprint " + fingerprint);
         }
-        ReloadableTrustManager.of(pinned).checkServerTrusted(chain, authType);
+        TrustedAuthorities.manager(pinned).checkServerTrusted(chain, authType);
     }
 
     @Override

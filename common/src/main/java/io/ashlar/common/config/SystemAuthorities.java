@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The certificate authorities that Java or the operating system trusts, for connections to outside
@@ -45,7 +44,10 @@ public final class SystemAuthorities {
     public static List<Certificate> read(Optional<String> bundle)
             throws IOException, GeneralSecurityException {
         List<Certificate> found = new ArrayList<>();
-        for (TrustManager manager : trustManagers(null)) {
+        TrustManagerFactory defaults =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        defaults.init((KeyStore) null);
+        for (TrustManager manager : defaults.getTrustManagers()) {
             if (manager instanceof X509TrustManager java) {
                 found.addAll(List.of(java.getAcceptedIssuers()));
             }
@@ -76,7 +78,7 @@ public final class SystemAuthorities {
     public static List<Certificate> parse(String text) throws CertificateException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<Certificate> found = new ArrayList<>();
-        for (String pem : PEM.matcher(text).results().map(MatchResult::group).toList()) {
+        for (String pem : blocks(text)) {
             try {
                 byte[] bytes = pem.getBytes(StandardCharsets.ISO_8859_1);
                 found.add(factory.generateCertificate(new ByteArrayInputStream(bytes)));
@@ -87,22 +89,12 @@ public final class SystemAuthorities {
         return found;
     }
 
-    /** Returns trust managers that accept only these authorities. */
-    public static TrustManager[] trusting(List<Certificate> trusted)
-            throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (int i = 0; i < trusted.size(); i++) {
-            store.setCertificateEntry(Integer.toString(i), trusted.get(i));
-        }
-        return trustManagers(store);
+    /** Returns the text of each certificate in a PEM file, or throws {@code INVALID}. */
+    public static List<String> blocks(Path file) {
+        return blocks(String.join("\n", TextFile.read(file).lines()));
     }
 
-    private static TrustManager[] trustManagers(@Nullable KeyStore store)
-            throws GeneralSecurityException {
-        TrustManagerFactory factory =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
+    private static List<String> blocks(String text) {
+        return PEM.matcher(text).results().map(MatchResult::group).toList();
     }
 }

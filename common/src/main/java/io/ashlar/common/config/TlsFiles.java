@@ -124,7 +124,7 @@ public final class TlsFiles implements Reloadable {
         Machine.Role role = name.equals("ca.pem") ? Machine.Role.MEMBER : Machine.Role.HOST;
         return known.isPresent()
                 ? new ListedTrustManager(all, peer -> known.orElseThrow().has(peer, role))
-                : ReloadableTrustManager.of(all);
+                : TrustedAuthorities.manager(all);
     }
 
     private List<CertificateExpiry> expiries(OwnCertificate own) {

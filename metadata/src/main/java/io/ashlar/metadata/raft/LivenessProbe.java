@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.common.config.TrustedAuthorities;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ashlar.common.config.HostPort;
@@ -9,13 +10,10 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.security.GeneralSecurityException;
 import java.util.Optional;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 
 /**
  * Checks that a peer's process is responsive, by sending the HTTP/2 preface and waiting for a
@@ -70,16 +68,7 @@ final class LivenessProbe {
     }
 
     private static Socket secured(Socket plain, HostPort peer, TlsFiles tls) throws IOException {
-        SSLContext context;
-        try {
-            context = SSLContext.getInstance("TLS");
-            context.init(
-                    new KeyManager[] {tls.keyManager()},
-                    new TrustManager[] {tls.trustManager()},
-                    null);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the JDK has no TLS", e);
-        }
+        SSLContext context = TrustedAuthorities.context(tls.trustManager(), tls.keyManager());
         SSLSocket socket =
                 (SSLSocket)
                         context.getSocketFactory()

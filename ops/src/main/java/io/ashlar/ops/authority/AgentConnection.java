@@ -1,5 +1,6 @@
 package io.ashlar.ops.authority;
 
+import io.ashlar.common.config.TrustedAuthorities;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.config.BuiltInAuthority;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -24,10 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +59,7 @@ final class AgentConnection implements AutoCloseable {
                         .thenRun(this::disconnect);
         try {
             // First, because the agent's timeout runs while a starting JVM loads these classes.
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[0], new TrustManager[] {new AnyAgent()}, null);
+            SSLContext context = TrustedAuthorities.context(new AnyAgent());
             plain.connect(address.resolve(), (int) CONNECT_TIMEOUT.toMillis());
             plain.setTcpNoDelay(true);
             socket =
@@ -72,7 +69,7 @@ final class AgentConnection implements AutoCloseable {
             socket.setEnabledProtocols(new String[] {"TLSv1.3"});
             socket.startHandshake();
             key = Machine.fingerprint(socket.getSession().getPeerCertificates()[0].getPublicKey());
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException e) {
             StorageException failure = unreachable(e);
             close();
             throw failure;

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
@@ -37,8 +36,6 @@ final class BucketOptions {
     private static final int MAX_CA_LENGTH = 32 << 10;
     private static final Pattern ASSIGNMENT =
             Pattern.compile("(?:export +)?(\\w+) *= *([\"']?)(.*?)\\2(?: +[#;].*)?");
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
 
     @Option(
             names = "--endpoint",
@@ -128,7 +125,7 @@ final class BucketOptions {
      * system, or for those that it adds to them if the server needs that.
      */
     private static String fitBundle(Path bundle, Predicate<String> reaches) {
-        List<String> all = certificates(bundle);
+        List<String> all = SystemAuthorities.blocks(bundle);
         if (String.join("\n", all).length() <= MAX_CA_LENGTH) {
             return joined(bundle, all);
         }
@@ -195,16 +192,9 @@ final class BucketOptions {
         if (systemCa && ca.isPresent()) {
             throw invalid("--ca cannot be combined with --system-ca");
         }
-        return systemCa ? Optional.of("") : ca.map(file -> joined(file, certificates(file)));
-    }
-
-    /** Returns the PEM certificates in a file, without anything else that it holds. */
-    static List<String> certificates(Path file) {
-        return CERTIFICATE
-                .matcher(String.join("\n", TextFile.read(file).lines()))
-                .results()
-                .map(MatchResult::group)
-                .toList();
+        return systemCa
+                ? Optional.of("")
+                : ca.map(file -> joined(file, SystemAuthorities.blocks(file)));
     }
 
     private static String joined(Path file, List<String> certificates) {

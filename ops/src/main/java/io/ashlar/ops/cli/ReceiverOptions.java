@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
@@ -181,7 +182,7 @@ final class ReceiverOptions {
     }
 
     private static String authorities(Path file) {
-        List<String> certificates = BucketOptions.certificates(file);
+        List<String> certificates = SystemAuthorities.blocks(file);
         require(!certificates.isEmpty(), file + " has no certificate in PEM format");
         return String.join("\n", certificates) + "\n";
     }

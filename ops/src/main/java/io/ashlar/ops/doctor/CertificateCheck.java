@@ -1,16 +1,12 @@
 package io.ashlar.ops.doctor;
 
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.config.BuiltInAuthority;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.ops.report.Warning;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,14 +29,11 @@ public final class CertificateCheck {
             if (!Files.exists(file)) {
                 continue; // TlsFiles checks that the required files exist
             }
-            try (InputStream in = Files.newInputStream(file)) {
-                for (Certificate one :
-                        CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                    Instant end = ((X509Certificate) one).getNotAfter().toInstant();
+            try {
+                for (X509Certificate one : BuiltInAuthority.certificates(file)) {
+                    Instant end = one.getNotAfter().toInstant();
                     Optional<MachineList> renewing =
-                            isRenewed((X509Certificate) one)
-                                    ? MachineList.in(directory)
-                                    : Optional.empty();
+                            isRenewed(one) ? MachineList.in(directory) : Optional.empty();
                     if (end.isBefore(now.plus(CertificateExpiry.NOTICE))
                             && renewing.map(list ->
                                             list.renewalOverdue(
@@ -49,7 +42,7 @@ public final class CertificateCheck {
                         found.add(warning(file, end, now, renewing.isPresent()));
                     }
                 }
-            } catch (IOException | CertificateException e) {
+            } catch (StorageException e) {
                 found.add(
                         new Warning(
                                 "certificate",

@@ -1,5 +1,6 @@
 package io.ashlar.ops.notify;
 
+import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -50,9 +51,7 @@ interface Sender {
             if (trusted.isEmpty()) {
                 throw new CertificateException("there is no PEM certificate");
             }
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, SystemAuthorities.trusting(trusted), null);
-            return context;
+            return TrustedAuthorities.context(TrustedAuthorities.manager(trusted));
         } catch (GeneralSecurityException | IOException e) {
             throw new StorageException(
                     ErrorCode.INVALID, "the CA certificates cannot be used: " + Reason.of(e), e);

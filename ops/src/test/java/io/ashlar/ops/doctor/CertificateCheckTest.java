@@ -1,5 +1,6 @@
 package io.ashlar.ops.doctor;
 
+import java.nio.charset.StandardCharsets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,6 +38,12 @@ class CertificateCheckTest {
         assertTrue(soon.contains("cert.pem expires on " + END), soon);
         String late = message(CertificateCheck.of(tls, END.plusSeconds(1)));
         assertTrue(late.contains("cert.pem expired on " + END), late);
+    }
+
+    @Test
+    void readsWhatADaemonReads(@TempDir Path tls) throws Exception {
+        Files.writeString(tls.resolve("cert.pem"), CERTIFICATE, StandardCharsets.UTF_16);
+        assertEquals(List.of(), CertificateCheck.of(tls, END.minus(Duration.ofDays(31))));
     }
 
     @Test

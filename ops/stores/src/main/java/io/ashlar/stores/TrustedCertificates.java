@@ -1,5 +1,6 @@
 package io.ashlar.stores;
 
+import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.config.SystemAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -24,7 +25,7 @@ final class TrustedCertificates {
     static TrustManager[] of(AwsSettings settings) {
         try {
 
-            return SystemAuthorities.trusting(select(settings));
+            return new TrustManager[] {TrustedAuthorities.manager(select(settings))};
         } catch (IOException | GeneralSecurityException e) {
             throw new StorageException(
                     ErrorCode.INVALID,
