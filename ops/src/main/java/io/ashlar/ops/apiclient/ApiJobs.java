@@ -6,7 +6,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.backup.BackupChecks;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.report.BackupCheckReport;
 import io.ashlar.ops.report.BackupListReport;
 import io.ashlar.ops.report.BackupPruneReport;

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cluster;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -21,7 +21,7 @@ import io.ashlar.ops.action.Heartbeats;
 import io.ashlar.ops.backup.ExtentBytes;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.FreeSpace;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -20,7 +20,7 @@ import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.backup.StoredBytes;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.FreeSpace;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

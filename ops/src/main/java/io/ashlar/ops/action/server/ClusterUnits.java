@@ -3,7 +3,7 @@ package io.ashlar.ops.action.server;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.systemd.Unit;
 import io.ashlar.ops.systemd.UnitState;
 import io.ashlar.ops.systemd.Units;

@@ -13,7 +13,7 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.action.server.ClusterUnits.Instance;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.systemd.Unit;
 import java.time.Duration;

@@ -18,7 +18,7 @@ import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.Strength;
 import io.ashlar.ops.action.volume.BlockedCopies;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.report.MaintenanceReport;
 import io.ashlar.ops.report.Warning;
 import java.time.Duration;

@@ -25,7 +25,7 @@ import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.PartialFailure;
 import io.ashlar.ops.action.volume.VolumeLookup;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.ops.report.ResumeReport;
 import java.time.Duration;

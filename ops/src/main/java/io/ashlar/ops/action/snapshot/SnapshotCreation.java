@@ -16,7 +16,7 @@ import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.report.EventsReport;
 import io.ashlar.ops.report.SnapshotsReport;
 import java.time.Duration;

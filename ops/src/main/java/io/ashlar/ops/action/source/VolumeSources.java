@@ -26,7 +26,7 @@ import io.ashlar.ops.action.rewrite.RestoreHolds;
 import io.ashlar.ops.action.volume.BlockedCopies;
 import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.backup.BackupHold;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.cluster.Wait;
 import java.time.Duration;
 import java.util.List;

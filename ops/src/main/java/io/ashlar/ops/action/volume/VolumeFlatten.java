@@ -12,7 +12,7 @@ import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.Progress;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import java.time.Duration;
 import java.util.Optional;
 

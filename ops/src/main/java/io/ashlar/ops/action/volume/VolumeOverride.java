@@ -21,7 +21,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.ops.cluster.Answers;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.report.OverrideReport;
 import java.time.Duration;
 import java.util.ArrayList;

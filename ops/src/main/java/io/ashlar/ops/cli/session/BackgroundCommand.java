@@ -4,7 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
-import io.ashlar.ops.cluster.Polling;
+import io.ashlar.common.time.Polling;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.tool.IfEnded;
 import java.io.IOException;

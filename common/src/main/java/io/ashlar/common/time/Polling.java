@@ -1,6 +1,5 @@
-package io.ashlar.ops.cluster;
+package io.ashlar.common.time;
 
-import io.ashlar.common.time.Backoff;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
