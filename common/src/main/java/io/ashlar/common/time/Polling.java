@@ -1,19 +1,99 @@
 package io.ashlar.common.time;
 
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.error.ErrorCode;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.Set;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Paces a loop that waits for a change in the cluster: the first polls come quickly, and later ones
- * less often.
+ * Paces a loop that waits for a change: the first polls come quickly, and later ones less often.
  */
 public final class Polling {
 
     private static final Duration FIRST_INTERVAL = Duration.ofMillis(20);
     private static final Duration LONGEST_INTERVAL = Duration.ofMillis(500);
+    private static final Duration LONGEST_QUICK_INTERVAL = Duration.ofMillis(200);
 
-    private final Backoff backoff = new Backoff(FIRST_INTERVAL, LONGEST_INTERVAL);
+    private final Backoff backoff;
     private final long startNanos = System.nanoTime();
+
+    /** For an operation that may take minutes. */
+    public Polling() {
+        this(LONGEST_INTERVAL);
+    }
+
+    private Polling(Duration longestInterval) {
+        backoff = new Backoff(FIRST_INTERVAL, longestInterval);
+    }
+
+    /** For a change that normally takes seconds at most. */
+    public static Polling quick() {
+        return new Polling(LONGEST_QUICK_INTERVAL);
+    }
+
+    /** Polls until a condition holds. Returns false after the timeout, or an interrupt. */
+    public static boolean until(Duration timeout, BooleanSupplier done) {
+        Polling polling = quick();
+        while (!done.getAsBoolean()) {
+            if (!polling.pauseWithin(timeout)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Repeats a request while it fails with one of the {@code temporary} codes.
+     *
+     * @throws StorageException the last failure, after the timeout or an interrupt
+     */
+    public static <T> T retry(Duration timeout, Set<ErrorCode> temporary, Supplier<T> request) {
+        Polling polling = quick();
+        while (true) {
+            try {
+                return request.get();
+            } catch (StorageException e) {
+                if (!temporary.contains(e.code()) || !polling.pauseWithin(timeout)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Like the other {@code retry}, for a request without a result. */
+    public static void retry(Duration timeout, Set<ErrorCode> temporary, Runnable request) {
+        retry(
+                timeout,
+                temporary,
+                () -> {
+                    request.run();
+                    return true;
+                });
+    }
+
+    /** Runs a task again and again, with a pause in between, until the thread is interrupted. */
+    public static void repeat(Duration pause, Runnable task) {
+        try {
+            while (true) {
+                task.run();
+                Thread.sleep(pause);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits until the next poll is due. Returns false after the timeout, or an interrupt. */
+    public boolean pauseWithin(Duration timeout) {
+        if (exceeds(timeout) || Thread.currentThread().isInterrupted()) {
+            return false;
+        }
+        pause();
+        return true;
+    }
 
     /** Whether this much time has passed since the loop began. */
     public boolean exceeds(Duration timeout) {

@@ -1,5 +1,7 @@
 package io.ashlar.ops.action;
 
+import java.util.Set;
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -10,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -26,8 +27,6 @@ public final class Heartbeats implements AutoCloseable {
 
     /** It exceeds the time for which a process that was killed still counts as running. */
     private static final Duration WAIT = Liveness.TIMEOUT.plus(Liveness.INTERVAL);
-
-    private static final Duration POLL = Duration.ofMillis(500);
 
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -69,19 +68,7 @@ public final class Heartbeats implements AutoCloseable {
      * now.
      */
     public static <T> T outwait(Supplier<T> request) {
-        long startNanos = System.nanoTime();
-        while (true) {
-            try {
-                return request.get();
-            } catch (StorageException e) {
-                if (e.code() != ErrorCode.HELD
-                        || Thread.currentThread().isInterrupted()
-                        || System.nanoTime() - startNanos > WAIT.toNanos()) {
-                    throw e;
-                }
-                LockSupport.parkNanos(POLL.toNanos());
-            }
-        }
+        return Polling.retry(WAIT, Set.of(ErrorCode.HELD), request);
     }
 
     @Override

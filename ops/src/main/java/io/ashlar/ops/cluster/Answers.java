@@ -1,8 +1,9 @@
 package io.ashlar.ops.cluster;
 
+import java.util.Set;
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -10,7 +11,6 @@ import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Unwraps the metadata group's answers, and turns a rejection into a {@link StorageException}. */
@@ -41,18 +41,7 @@ public final class Answers {
      * @throws StorageException the last failure, after one minute or an interrupt
      */
     public static <T> T retryWhileUnavailable(Supplier<T> request) {
-        long startNanos = System.nanoTime();
-        Backoff backoff = newBackoff();
-        while (true) {
-            try {
-                return request.get();
-            } catch (StorageException e) {
-                if (!mayRetry(e.code(), startNanos)) {
-                    throw e;
-                }
-                LockSupport.parkNanos(backoff.next().toNanos());
-            }
-        }
+        return Polling.retry(RETRY_TIMEOUT, Set.of(ErrorCode.UNAVAILABLE), request);
     }
 
     /**
@@ -61,23 +50,13 @@ public final class Answers {
      */
     public static <A extends Answer> A submitWhenReady(
             MetadataClient metadata, Command command, Class<A> expected) {
-        long startNanos = System.nanoTime();
-        Backoff backoff = newBackoff();
+        Polling polling = Polling.quick();
         Answer answer = metadata.submit(command);
-        while (answer instanceof Answer.Rejected why && mayRetry(why.code(), startNanos)) {
-            LockSupport.parkNanos(backoff.next().toNanos());
+        while (answer instanceof Answer.Rejected why
+                && why.code() == ErrorCode.UNAVAILABLE
+                && polling.pauseWithin(RETRY_TIMEOUT)) {
             answer = metadata.submit(command);
         }
         return expect(answer, expected);
-    }
-
-    private static Backoff newBackoff() {
-        return new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
-    }
-
-    private static boolean mayRetry(ErrorCode code, long startNanos) {
-        return code == ErrorCode.UNAVAILABLE
-                && !Thread.currentThread().isInterrupted()
-                && System.nanoTime() - startNanos <= RETRY_TIMEOUT.toNanos();
     }
 }

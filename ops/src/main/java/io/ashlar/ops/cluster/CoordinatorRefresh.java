@@ -1,5 +1,6 @@
 package io.ashlar.ops.cluster;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -7,7 +8,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /** Waits until a volume's coordinator has applied a change to the volume's metadata. */
 public final class CoordinatorRefresh {
@@ -18,8 +18,6 @@ public final class CoordinatorRefresh {
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
     private CoordinatorRefresh() {}
 
     /**
@@ -29,9 +27,9 @@ public final class CoordinatorRefresh {
      */
     public static VolumeView await(MetadataClient metadata, VolumeView changed) {
         VolumeView now = changed;
-        long startNanos = System.nanoTime();
+        Polling polling = Polling.quick();
         while (now.volume().outgrown()) {
-            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+            if (!polling.pauseWithin(TIMEOUT)) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "volume '%s' was changed, but its coordinator on server '%s' has not applied the change after %d s: check that the server is healthy"
@@ -40,7 +38,7 @@ public final class CoordinatorRefresh {
                                         now.volume().lease().holder().orElseThrow().server(),
                                         TIMEOUT.toSeconds()));
             }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+
             now =
                     metadata.ask(new Query.ReadVolume(changed.volume().id()), Answer.Volume.class)
                             .view();

@@ -1,17 +1,16 @@
 package io.ashlar.ops.mount;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.systemd.Systemctl;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** The systemd unit that keeps a volume attached. */
 final class AttachUnit {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final String name;
 
@@ -26,12 +25,8 @@ final class AttachUnit {
     /** Returns when the device is attached. The unit itself would wait for the cluster for ever. */
     void start() {
         Systemctl.run("start", "--no-block", name);
-        long begun = System.nanoTime();
-        while (!Systemctl.isActive(name)) {
-            if (System.nanoTime() - begun > START_TIMEOUT.toNanos()) {
-                throw failure(ErrorCode.UNAVAILABLE, "has not started");
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        if (!Polling.until(START_TIMEOUT, () -> Systemctl.isActive(name))) {
+            throw failure(ErrorCode.UNAVAILABLE, "has not started");
         }
     }
 

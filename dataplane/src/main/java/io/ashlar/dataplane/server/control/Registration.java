@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.server.control;
 
+import java.util.Set;
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -13,7 +15,6 @@ import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -32,8 +33,6 @@ public final class Registration {
      * previous process can expire.
      */
     private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(10);
-
-    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final MetadataClient client;
     private final ClusterId cluster;
@@ -67,21 +66,10 @@ public final class Registration {
      * belong to a process whose session has not expired yet.
      */
     private void registerInTime() {
-        long deadline =
-                System.nanoTime() + Timeouts.configured("registration", REGISTER_TIMEOUT).toNanos();
-        while (true) {
-            try {
-                register();
-                return;
-            } catch (StorageException e) {
-                boolean retryable = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.HELD;
-                if (!retryable || System.nanoTime() - deadline > 0) {
-                    throw e;
-                }
-                LOG.debug("not registered yet", e);
-                LockSupport.parkNanos(RETRY_DELAY.toNanos());
-            }
-        }
+        Polling.retry(
+                Timeouts.configured("registration", REGISTER_TIMEOUT),
+                Set.of(ErrorCode.UNAVAILABLE, ErrorCode.HELD),
+                this::register);
     }
 
     /** Registers again if the list of devices has changed. */

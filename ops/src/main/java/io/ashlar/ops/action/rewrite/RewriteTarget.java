@@ -1,5 +1,7 @@
 package io.ashlar.ops.action.rewrite;
 
+import java.util.Set;
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.ExtentRow;
@@ -16,7 +18,6 @@ import io.ashlar.ops.backup.StoredBytes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -28,8 +29,6 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
 
     /** The time in which a device reclaims the space of discarded data. */
     private static final Duration RECLAIM_TIMEOUT = Duration.ofSeconds(20);
-
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     /** The least data between two checkpoints, each of which costs a flush. */
     private static final long CHECKPOINT_BYTES = 16 << 20;
@@ -193,21 +192,13 @@ public final class RewriteTarget implements SnapshotCopy.Target, AutoCloseable {
             return;
         }
         sinceCheckpoint.addAndGet(count);
-        long startNanos = System.nanoTime();
-        while (true) {
-            try {
-                client.write(offset, data, from, count);
-                written().write(offset, data, from, count);
-                return;
-            } catch (StorageException e) {
-                if (e.code() != ErrorCode.NO_SPACE
-                        || Thread.currentThread().isInterrupted()
-                        || System.nanoTime() - startNanos > RECLAIM_TIMEOUT.toNanos()) {
-                    throw e;
-                }
-                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-            }
-        }
+        Polling.retry(
+                RECLAIM_TIMEOUT,
+                Set.of(ErrorCode.NO_SPACE),
+                () -> {
+                    client.write(offset, data, from, count);
+                    written().write(offset, data, from, count);
+                });
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.ops.action.volume;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
@@ -28,7 +29,6 @@ import io.ashlar.ops.report.NvmeReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,8 +42,6 @@ public final class VolumePublication {
      * second.
      */
     private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(3);
-
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final MetadataClient metadata;
     private final String volume;
@@ -277,10 +275,6 @@ public final class VolumePublication {
 
     /** Waits up to 3 s for the coordinator to apply the current list of publications. */
     public void awaitCoordinator() {
-        long startNanos = System.nanoTime();
-        while (metadata.volume(volume).volume().outgrown()
-                && System.nanoTime() - startNanos < COORDINATOR_TIMEOUT.toNanos()) {
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-        }
+        Polling.until(COORDINATOR_TIMEOUT, () -> !metadata.volume(volume).volume().outgrown());
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.claim;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -72,14 +73,7 @@ public final class ClaimMonitor {
 
     /** Checks the claims until the thread is interrupted. */
     public void repeat() {
-        try {
-            while (true) {
-                check();
-                Thread.sleep(INTERVAL);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Polling.repeat(INTERVAL, this::check);
     }
 
     void check() {

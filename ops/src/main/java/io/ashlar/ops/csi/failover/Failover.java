@@ -1,6 +1,7 @@
 package io.ashlar.ops.csi.failover;
 
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.common.time.Polling;
 import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -65,14 +66,7 @@ public final class Failover {
 
     /** Polls until the thread is interrupted. */
     public void repeat() {
-        try {
-            while (true) {
-                poll(System.nanoTime());
-                Thread.sleep(INTERVAL);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Polling.repeat(INTERVAL, () -> poll(System.nanoTime()));
     }
 
     /** {@code now} is a monotonic time in nanoseconds. */

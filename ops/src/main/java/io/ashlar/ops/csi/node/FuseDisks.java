@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.node;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,7 +35,6 @@ import java.util.stream.Stream;
 public final class FuseDisks implements Disks {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private static final Tool DAEMON = new Tool("qemu-storage-daemon", "qemu-system-common");
 
@@ -236,12 +235,12 @@ public final class FuseDisks implements Disks {
             return;
         }
         process.destroy();
-        long begun = System.nanoTime();
+        Polling polling = Polling.quick();
         while (isDaemonOf(process, stateDir)) {
-            if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
+            if (polling.exceeds(TIMEOUT)) {
                 process.destroyForcibly(); // it is blocked waiting for a server
             }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            polling.pause();
         }
     }
 
@@ -290,13 +289,13 @@ public final class FuseDisks implements Disks {
 
     /** Retries until the attempt returns no error message, for up to 10 seconds. */
     private static void await(Path device, Supplier<Optional<String>> attempt) {
-        long begun = System.nanoTime();
+        Polling polling = Polling.quick();
         Optional<String> problem = attempt.get();
         while (problem.isPresent()) {
-            if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
+            if (!polling.pauseWithin(TIMEOUT)) {
                 throw new StorageException(ErrorCode.UNAVAILABLE, device + ": " + problem.get());
             }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+
             problem = attempt.get();
         }
     }

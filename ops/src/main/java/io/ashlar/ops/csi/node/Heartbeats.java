@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.node;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.CallFailure;
@@ -67,14 +68,7 @@ public final class Heartbeats {
 
     /** Sends heartbeats until the thread is interrupted. */
     public void repeat() {
-        try {
-            while (true) {
-                sendOrLog();
-                Thread.sleep(INTERVAL);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Polling.repeat(INTERVAL, this::sendOrLog);
     }
 
     private void sendOrLog() {

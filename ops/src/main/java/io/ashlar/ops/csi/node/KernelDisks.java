@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.node;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +36,6 @@ public final class KernelDisks implements Disks {
     private static final int MAX_DEVICES = 1024;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RESIZE_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Function<String, List<HostPort>> servers;
     private final NbdConnector connector;
@@ -181,13 +180,9 @@ public final class KernelDisks implements Disks {
     @Override
     public void grow(String volume, long bytes) {
         Path device = find(volume).orElseThrow().device();
-        long begun = System.nanoTime();
-        while (Usage.size(device) < bytes) {
-            if (System.nanoTime() - begun > RESIZE_TIMEOUT.toNanos()) {
-                throw new StorageException(
-                        ErrorCode.UNAVAILABLE, device + " does not have its new size yet");
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        if (!Polling.until(RESIZE_TIMEOUT, () -> Usage.size(device) >= bytes)) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE, device + " does not have its new size yet");
         }
     }
 

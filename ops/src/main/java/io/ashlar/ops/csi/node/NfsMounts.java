@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.node;
 
+import io.ashlar.common.time.Polling;
 import csi.v1.Csi.NodeExpandVolumeResponse;
 import csi.v1.Csi.NodeExpandVolumeRequest;
 import csi.v1.Csi.NodeGetVolumeStatsResponse;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The Node calls for the clients of shared volumes. Staging mounts the share with the kernel's NFS
@@ -38,7 +38,6 @@ final class NfsMounts {
     private static final Duration SERVER_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration PROGRAM_TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     /** The exit code after SIGKILL. */
     private static final int KILLED = 128 + 9;
@@ -89,7 +88,7 @@ final class NfsMounts {
     private static void mount(String volume, String address, Path at, List<String> options) {
         String source =
                 (address.contains(":") ? "[" + address + "]" : address) + ":" + NfsServer.PATH;
-        long begun = System.nanoTime();
+        Polling polling = new Polling();
         while (true) {
             Tool.Ended ended =
                     run(
@@ -116,7 +115,7 @@ final class NfsMounts {
                         Status.FAILED_PRECONDITION,
                         "this node's kernel has no NFS 4.1 client, which a ReadWriteMany file system needs: install the module, and run 'modprobe nfsv4'");
             }
-            if (System.nanoTime() - begun > SERVER_TIMEOUT.toNanos()) {
+            if (!polling.pauseWithin(SERVER_TIMEOUT)) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "cannot mount volume '%s' from its NFS server %s; see the events of its claim: %s"
@@ -127,7 +126,6 @@ final class NfsMounts {
                                                 ? "no answer"
                                                 : ended.output().strip()));
             }
-            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
         }
     }
 

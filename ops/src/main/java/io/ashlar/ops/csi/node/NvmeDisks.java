@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.node;
 
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
@@ -42,7 +43,6 @@ public final class NvmeDisks implements Disks {
 
     private static final Logger LOG = LoggerFactory.getLogger(NvmeDisks.class);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
 
     /** After this many checks, complete paths are compared with the servers' list too. */
@@ -300,12 +300,8 @@ public final class NvmeDisks implements Disks {
     }
 
     private void await(BooleanSupplier done, String volume, String otherwise) {
-        long begun = System.nanoTime();
-        while (!done.getAsBoolean()) {
-            if (System.nanoTime() - begun >= timeout.toNanos()) {
-                throw unavailable(volume, otherwise);
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        if (!Polling.until(timeout, done)) {
+            throw unavailable(volume, otherwise);
         }
     }
 

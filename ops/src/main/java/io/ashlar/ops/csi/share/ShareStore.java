@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.share;
 
+import io.ashlar.common.time.Polling;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.crypt.Sha256;
@@ -18,7 +19,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
@@ -40,7 +40,6 @@ public record ShareStore(
     private static final String SYNC_ANNOTATION = Identity.DRIVER + "/sync";
     private static final Pattern OF_CLAIM = Pattern.compile("pvc-[0-9a-f-]{35}[0-9a-f]");
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** A share, and the ConfigMap from which it was read. */
     record Stored(Share share, ObjectNode configMap) {
@@ -134,16 +133,15 @@ public record ShareStore(
     public boolean revoke(String volume, BiPredicate<String, Share.Client> revoked) {
         Optional<Share> share =
                 read(volume).map(old -> replace(old, without(old.share(), revoked)).share());
-        long begun = System.nanoTime();
+        Polling polling = Polling.quick();
         while (share.isPresent() && !isEnforced(share.get())) {
             sync(volume);
-            if (System.nanoTime() - begun >= timeout.toNanos()) {
+            if (!polling.pauseWithin(timeout)) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "the NFS server of volume '%s' has not confirmed its new list of clients: check the pod %s"
                                 .formatted(volume, ref(Kind.POD, volume)));
             }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         return share.isPresent();
     }
