@@ -33,6 +33,7 @@ class ReleasedManualTest extends OnFakeSite {
     private static final Pattern REMOVED_TABLE = Pattern.compile("(?ms)^### Removed$.*?(?=^#|\\z)");
     private static final Pattern REMOVED_ROW =
             Pattern.compile("(?m)^\\| `([^`]+)` \\| *[^|\\s].*\\|$");
+    private static final Pattern METRIC = Pattern.compile("`([a-z]+_\\w+)`");
     private static final Pattern JAVA_BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern JAVA_PARAGRAPH = Pattern.compile("Java programs(?:.|\n(?!\n))*");
     private static final Pattern JAVA_NAME = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
@@ -117,6 +118,28 @@ class ReleasedManualTest extends OnFakeSite {
             fields.addAll(ShownJson.fieldsInOutput(printed()));
         }
         return fields;
+    }
+
+    /** Process tests compare today's pages with the metrics that the daemons export. */
+    @Test
+    void metricsKeepTheirNames() throws IOException {
+        Set<String> lost = new TreeSet<>();
+        for (String page : List.of("reference/metrics", "use/api")) {
+            Set<String> names = metrics(Objects.requireNonNull(released.pages().get(page)));
+            assertFalse(names.isEmpty(), page);
+            names.removeAll(metrics(Files.readString(Path.of("docs", page + ".md"))));
+            lost.addAll(names);
+        }
+        assertNothingIsLost(lost);
+    }
+
+    /** Returns the names of metrics in the first column of a page's tables. */
+    private static Set<String> metrics(String page) {
+        return page.lines()
+                .filter(line -> line.startsWith("| `"))
+                .flatMap(row -> METRIC.matcher(row.split("\\|", 3)[1]).results())
+                .map(name -> name.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Covers the examples of today's manual too, which the next release will have to keep. */
