@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
@@ -555,6 +556,11 @@ public final class StorageServer implements AutoCloseable {
             Command.RegisterServer command,
             CopyShare copies,
             BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> dial) {
+        if (client.ask(new Query.ShowFeatureLevel()) instanceof Answer.Abilities leader
+                && leader.events() < ClusterVersion.MINIMUM.level()) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION, ClusterVersion.tooOld("the metadata leader"));
+        }
         try {
             return new Registration(client, cluster, command, copies::offered);
         } catch (StorageException e) {

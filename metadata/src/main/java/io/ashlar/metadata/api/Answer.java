@@ -1,5 +1,6 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
@@ -421,12 +422,22 @@ public sealed interface Answer {
     }
 
     /**
-     * The feature level of a metadata peer: a number that says which kinds of log event its
-     * software version understands.
+     * The versions that a metadata peer knows, as {@linkplain ClusterVersion#level levels}.
      *
-     * @param events the highest {@code Event.level()} that the peer can apply
+     * @param events the level of the peer's release
+     * @param clusterLevel the level of the cluster version; 0 from releases before 0.4.0
      */
-    record Abilities(int events) implements Answer {}
+    record Abilities(int events, int clusterLevel) implements Answer {
+
+        /** Returns the answer of this release for a cluster with this version. */
+        public static Abilities of(ClusterVersion cluster) {
+            return new Abilities(ClusterVersion.LATEST.level(), cluster.level());
+        }
+
+        public ClusterVersion clusterVersion() {
+            return ClusterVersion.ofLevel(clusterLevel);
+        }
+    }
 
     /**
      * The space of background work on one server.

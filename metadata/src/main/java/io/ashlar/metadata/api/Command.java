@@ -1,5 +1,6 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
@@ -443,6 +444,9 @@ public sealed interface Command {
     /**
      * Registers a server process with its addresses and devices, and starts its session. Leases
      * that earlier processes of the same server still hold can then be granted again.
+     *
+     * @param level the {@linkplain ClusterVersion#serverLevel level} of the server's release; 0
+     *     before 0.4.0
      */
     record RegisterServer(
             ServerId server,
@@ -451,8 +455,30 @@ public sealed interface Command {
             String zone,
             HostPort peerAddress,
             HostPort nbdAddress,
-            List<OfferedDevice> devices)
-            implements Command {}
+            List<OfferedDevice> devices,
+            int level)
+            implements Command {
+
+        /** Registers a server of this release. */
+        public RegisterServer(
+                ServerId server,
+                UUID identity,
+                long nonce,
+                String zone,
+                HostPort peerAddress,
+                HostPort nbdAddress,
+                List<OfferedDevice> devices) {
+            this(
+                    server,
+                    identity,
+                    nonce,
+                    zone,
+                    peerAddress,
+                    nbdAddress,
+                    devices,
+                    ClusterVersion.LATEST.serverLevel());
+        }
+    }
 
     /**
      * Records where a server accepts NVMe hosts. The server gets a slot, and keeps it until it
@@ -638,6 +664,14 @@ public sealed interface Command {
 
     /** Internal to the first leader: sets the cluster's id, once. */
     record FormCluster(ClusterId cluster) implements Command {}
+
+    /**
+     * Raises the cluster version to the leader's, after which the upgrade cannot be rolled back. It
+     * is refused while a metadata peer or server runs an older release, or is unreachable.
+     *
+     * @param force whether to accept unreachable processes
+     */
+    record FinalizeUpgrade(boolean force) implements Command {}
 
     /**
      * Starts or stops moving all mirrors off a server. The start is refused with {@code CONFLICT}

@@ -401,7 +401,10 @@ public sealed interface Query {
      */
     record ListHolds(Optional<VolumeId> volume) implements Query {}
 
-    /** Asks for the level of the leader's release. The answer is {@link Answer.Abilities}. */
+    /**
+     * Asks for the leader's release and the cluster version. The answer is {@link
+     * Answer.Abilities}.
+     */
     record ShowFeatureLevel() implements Query {}
 
     /**

@@ -55,7 +55,7 @@ public final class Catalog implements MetadataClient {
     public Catalog(ClusterId cluster, Duration sessionTerm, LongSupplier clock) {
         this.sessionTerm = sessionTerm;
         this.clock = clock;
-        apply(new Event.ClusterFormed(cluster));
+        apply(new Event.ClusterFormed(cluster, ClusterVersion.LATEST.level()));
     }
 
     @Override

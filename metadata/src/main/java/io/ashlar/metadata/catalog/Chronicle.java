@@ -234,7 +234,7 @@ public final class Chronicle {
             case Event.DeviceRemoved e -> devices(e.server());
             case Event.SettingsChanged _, Event.BalancerSwitched _, Event.DeletionConfigured _ ->
                     () -> List.of(row(NewsKind.SETTINGS_CHANGED, "", "", "", 0, ""));
-            case Event.ClusterFormed _ -> NOTHING;
+            case Event.ClusterFormed _, Event.VersionRaised _ -> NOTHING;
             case Event.LeaseReleased _ -> NOTHING;
             case Event.FlushesRecorded _, Event.IdleExtentsRecorded _ -> NOTHING;
             case Event.MirrorsPlanned e -> MoveClusterEvents.ended(tables, e, atMillis);

@@ -18,8 +18,7 @@ import java.util.Set;
  * @param reports the last heartbeat report of each live server
  * @param cutOff live servers that are partitioned from most of the others; they get no new mirrors,
  *     and are not chosen as coordinators
- * @param levels the feature level that each metadata peer has reported, keyed by {@code
- *     id@host:port}
+ * @param levels the level of each reachable metadata peer's release, keyed by {@code id@host:port}
  * @param underWay the space on each device that is set aside for volumes whose creation has not
  *     been applied yet
  * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first check

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -136,7 +135,7 @@ public final class Reader {
             case Query.ListRewrites q -> RewriteRule.answer(tables, q, group.clockMillis());
             case Query.ListHolds q ->
                     new Answer.Holds(HoldRule.at(tables, group.clockMillis()).list(q.volume()));
-            case Query.ShowFeatureLevel() -> new Answer.Abilities(ClusterVersion.LATEST.level());
+            case Query.ShowFeatureLevel() -> Answer.Abilities.of(tables.version());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ListSelectors q -> SelectorLists.answer(tables, q);
             case Query.ListScheduleProblems q -> ScheduleProblems.answer(tables, group.view(), q);

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -180,6 +181,8 @@ public final class TableCopy {
      */
     public static void complete(Tables tables) {
         check(tables.cluster().id().isPresent(), () -> "the cluster's id is missing");
+        // The rows may need this release, so the new group starts with its version.
+        tables.putTally(tables.tally().withLevel(ClusterVersion.LATEST.level()));
         Counters next = tables.cluster().next();
         checkNvmeSlots(tables);
         tables.devices().scan((_, device) -> check(tables, device));

@@ -133,7 +133,8 @@ public final class CommandCodec {
                         .setNonce(c.nonce())
                         .setZone(c.zone())
                         .setPeerAddress(IdCodec.address(c.peerAddress()))
-                        .setNbdAddress(IdCodec.address(c.nbdAddress()));
+                        .setNbdAddress(IdCodec.address(c.nbdAddress()))
+                        .setLevel(c.level());
         for (Command.OfferedDevice d : c.devices()) {
             Requests.OfferedDevice.Builder device =
                     p.addDevicesBuilder()
@@ -162,7 +163,8 @@ public final class CommandCodec {
                                         d.getPath(),
                                         d.getCapacityBytes(),
                                         RollbackCodec.decode(d.getGeneration())))
-                        .toList());
+                        .toList(),
+                p.getLevel());
     }
 
     private static Requests.ChangeMembers changes(Command.ChangeMembers c) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 
@@ -11,10 +12,14 @@ public final class PeerVersionCodec {
 
     private PeerVersionCodec() {}
 
-    /** Encodes the reply of a peer with this feature level and version. */
-    public static byte[] toBytes(int level, String version) {
+    /** Encodes the reply of a peer with these levels and this software version. */
+    public static byte[] toBytes(Answer.Abilities levels, String version) {
         Requests.Reply.Builder p = Requests.Reply.newBuilder();
-        p.getAnswerBuilder().getAbilitiesBuilder().setEvents(level).setVersion(version);
+        p.getAnswerBuilder()
+                .getAbilitiesBuilder()
+                .setEvents(levels.events())
+                .setClusterLevel(levels.clusterLevel())
+                .setVersion(version);
         return p.build().toByteArray();
     }
 

@@ -101,8 +101,15 @@ public sealed interface Event {
         return this;
     }
 
-    /** The cluster got its id. Precondition: it had none. */
-    record ClusterFormed(ClusterId cluster) implements Event {}
+    /**
+     * The cluster got its id. Precondition: it had none.
+     *
+     * @param versionLevel the level of its first version; 0 in the logs of releases before 0.4.0
+     */
+    record ClusterFormed(ClusterId cluster, int versionLevel) implements Event {}
+
+    /** An upgrade was finalized, so the cluster has the version with this level. */
+    record VersionRaised(int versionLevel) implements Event {}
 
     /**
      * A server process registered, and its session started.

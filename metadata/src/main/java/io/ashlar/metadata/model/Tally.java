@@ -6,9 +6,7 @@ package io.ashlar.metadata.model;
  * @param volumes the number of volumes that are not deleted
  * @param mirrorsGone the number of mirrors removed so far; an increase makes servers check which
  *     mirrors to delete. The value may differ between metadata peers
- * @param level the highest feature level (version of the log format) of any applied event. Every
- *     metadata peer supports this level, even one that is down now, because the leader writes an
- *     event only if all peers support it
+ * @param level the highest level of any applied event, which decides the {@link ClusterVersion}
  */
 public record Tally(int volumes, long mirrorsGone, int level) {
 
@@ -25,7 +23,7 @@ public record Tally(int volumes, long mirrorsGone, int level) {
         return new Tally(volumes, mirrorsGone + 1, level);
     }
 
-    /** Returns a copy whose feature level is at least {@code applied}. */
+    /** Returns a copy whose level is at least {@code applied}. */
     public Tally withLevel(int applied) {
         return new Tally(volumes, mirrorsGone, Math.max(level, applied));
     }

@@ -176,20 +176,15 @@ final class GroupAdminClient {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /**
-     * Returns the feature level that a peer supports; empty if it does not answer. The first
-     * release does not know this query and replies that it is not the leader, which means level 1.
-     */
-    OptionalInt featureLevel(HostPort address) {
-        return askAbilities(address, ClientSettings.properties()).stream()
-                .mapToInt(reply ->
-                        reply.isSuccess()
-                                        && ReplyCodec.fromBytes(content(reply))
-                                                instanceof
-                                                Reply.Answered(Answer.Abilities(int events))
-                                ? events
-                                : 1)
-                .findFirst();
+    /** Returns the level of a peer's release; empty if it does not answer. */
+    OptionalInt level(HostPort address) {
+        Optional<Reply> reply =
+                askAbilities(address, ClientSettings.properties())
+                        .filter(RaftClientReply::isSuccess)
+                        .map(answer -> ReplyCodec.fromBytes(content(answer)));
+        return reply.orElse(null) instanceof Reply.Answered(Answer.Abilities peer)
+                ? OptionalInt.of(peer.events())
+                : OptionalInt.empty();
     }
 
     /**
@@ -235,7 +230,7 @@ final class GroupAdminClient {
                                     QueryCodec.toBytes(new Ask.Abilities())));
             return Optional.of(client.io().sendStaleRead(request, 0, id));
         } catch (IOException | StatusRuntimeException e) {
-            LOG.debug("{} did not report its feature level", address, e);
+            LOG.debug("{} did not report its release", address, e);
             return Optional.empty();
         }
     }

@@ -1,5 +1,9 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.error.ErrorCode;
+import java.util.OptionalInt;
+import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
@@ -38,7 +42,7 @@ import io.ashlar.metadata.raft.leader.DutyTimer;
 import io.ashlar.metadata.raft.leader.GroupEventLogger;
 import io.ashlar.metadata.raft.leader.LeaderCommands;
 import io.ashlar.metadata.raft.leader.LogLagDetector;
-import io.ashlar.metadata.raft.leader.PeerFeatureLevels;
+import io.ashlar.metadata.raft.leader.PeerLevels;
 import io.ashlar.metadata.raft.leader.ProblemLogger;
 import io.ashlar.metadata.raft.leader.ProcessProbe;
 import io.ashlar.metadata.raft.leader.SlowLeaderTransfer;
@@ -116,6 +120,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final DeletedVolumeExpiry deletedVolumes =
             new DeletedVolumeExpiry(System.currentTimeMillis(), System.nanoTime());
     private final RequestExpiry requests = new RequestExpiry();
+    private final UpgradeFinalizer finalizer = new UpgradeFinalizer();
     private final Balancer balancer = new Balancer();
     private final Schedules schedules = new Schedules();
     private final SpaceRelief space = new SpaceRelief();
@@ -128,7 +133,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final SlowDevices slowDevices;
     private final ProblemLogger problemLogger = new ProblemLogger();
     private final ReadLease lease = new ReadLease();
-    private final PeerFeatureLevels levels;
+    private final PeerLevels levels;
     private final AgendaUpdater agenda;
     private final LeaderCommands leaderCommands = new LeaderCommands(this::propose);
     private volatile GroupMembers members = GroupMembers.NONE;
@@ -162,18 +167,15 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.slowLeader = new SlowLeaderTransfer(config.id(), config.self().address());
         this.agenda = new AgendaUpdater(config.id());
         this.levels =
-                new PeerFeatureLevels(
-                        new GroupAdminClient(config.tls())::featureLevel,
-                        Thread::startVirtualThread);
+                new PeerLevels(
+                        new GroupAdminClient(config.tls())::level, Thread::startVirtualThread);
 
         this.ticker =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().name(config.id() + "-duties").daemon().factory());
     }
 
-    /**
-     * What a leader knows before its first poll. A group of one needs no more to use all features.
-     */
+    /** What a leader knows before its first poll. */
     private static Observed ownLevelOnly(PeerConfig config) {
         return new Observed(
                 Map.of(),
@@ -199,6 +201,18 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 Optional.of(
                         new PeerConnections(config.id(), running, this::division, this::others));
         ticker.execute(this::pollUntilClosed);
+        if (live.read(TablesView::version) != ClusterVersion.LATEST) {
+            others().forEach(peer -> Thread.startVirtualThread(() -> haltIfTooOld(peer)));
+        }
+    }
+
+    /** As the leader, this peer would write entries that such a peer applies only in part. */
+    private void haltIfTooOld(HostPort peer) {
+        OptionalInt level = new GroupAdminClient(config.tls()).level(peer);
+        if (level.isPresent() && level.getAsInt() < ClusterVersion.MINIMUM.level()) {
+            String reason = ClusterVersion.tooOld("the metadata peer at " + peer);
+            halt.now(reason, new StorageException(ErrorCode.WRONG_VERSION, reason));
+        }
     }
 
     private void pollUntilClosed() {
@@ -441,7 +455,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             reachability.restart();
             slowDevices.restart();
             impairedHosts = Set.of();
-            levels.restart();
+            finalizer.restart();
             agenda.restart();
             slowLeader.restart(System.nanoTime());
         }
@@ -548,6 +562,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(requests.due(view, now));
             due.addAll(TemporarySnapshotExpiry.due(view, observed.nowMillis()));
             due.addAll(slowDevices.due(view, now));
+            due.addAll(finalizer.due(view, group(0).view(), now));
             problemLogger.poll(() -> Reader.problems(view, observed), System::nanoTime);
         }
         probe.probeNew(view.servers().rows());
@@ -558,20 +573,19 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     private Observed observe(TablesView view, long now) {
-        // Once an event of the highest level is applied, all peers are known to support it.
-        if (view.tally().level() < ClusterVersion.LATEST.level()) {
+        if (view.version() != ClusterVersion.LATEST) {
             levels.poll(others(), now);
         }
         Map<String, Integer> known = new HashMap<>();
-        HostPort here = config.self().address();
         members()
                 .named()
-                .forEach((address, name) ->
-                        known.put(
-                                name,
-                                address.equals(here)
-                                        ? ClusterVersion.LATEST.level()
-                                        : levels.of(address)));
+                .forEach((address, name) -> {
+                    if (address.equals(config.self().address())) {
+                        known.put(name, ClusterVersion.LATEST.level());
+                    } else {
+                        levels.of(address, now).ifPresent(level -> known.put(name, level));
+                    }
+                });
         reachability.pollPaths(view, now);
         Map<ServerId, ServerReport> reports =
                 kubernetes.addTo(copies.addTo(reachability.reports(view)), now);

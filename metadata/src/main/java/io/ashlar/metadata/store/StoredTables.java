@@ -95,7 +95,7 @@ final class StoredTables extends DeclaredTables {
 
     @Override
     public void putTally(Tally tally) {
-        // A leader trusts this level, so no older peer may continue from these tables.
+        // The previous release must not continue from the tables of a finalized upgrade.
         if (tally.level() >= ClusterVersion.V0_4_0.level()) {
             Store.raiseFormat(bytes, StorageFormat.SAFE_DEFAULTS.number());
         }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.table;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -201,6 +202,11 @@ public interface TablesView {
 
     /** The counters derived from {@link #names()} and {@link #locations()}. */
     Tally tally();
+
+    /** Returns the version whose events the leader may write. */
+    default ClusterVersion version() {
+        return ClusterVersion.ofLevel(tally().level());
+    }
 
     /** The cluster's id and counters. */
     ClusterRow cluster();

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.Tally;
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.changeMembers;
@@ -237,5 +239,11 @@ class CatalogFixture {
     /** Returns the tables as an import of their export builds them. */
     Tables imported() {
         return importRows(exportRows(tables));
+    }
+
+    /** Makes the tables those of an upgrade from release 0.3.0 that is not finalized. */
+    void beforeFinalization() {
+        Tally now = tables.tally();
+        tables.putTally(new Tally(now.volumes(), now.mirrorsGone(), ClusterVersion.V0_3_0.level()));
     }
 }

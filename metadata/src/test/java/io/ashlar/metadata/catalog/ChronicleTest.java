@@ -126,7 +126,7 @@ class ChronicleTest extends CatalogFixture {
     @Test
     void keepsTheNewestWithinItsBounds() {
         MemoryTables tables = new MemoryTables();
-        Chronicle.apply(tables, new Stamped(new Event.ClusterFormed(Cluster.ID), 1));
+        Chronicle.apply(tables, new Stamped(new Event.ClusterFormed(Cluster.ID, 0), 1));
         Event.ServerDraining on = new Event.ServerDraining(server(1), true);
         Event.ServerDraining off = new Event.ServerDraining(server(1), false);
         if (Planner.plan(tables, register(1, 1)) instanceof Plan.Proposed(Event registered)) {

@@ -2,17 +2,13 @@ package io.ashlar.metadata.catalog;
 
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
-import static io.ashlar.metadata.catalog.Cluster.answerOf;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
-import static io.ashlar.metadata.catalog.Cluster.eventOf;
-import static io.ashlar.metadata.catalog.Cluster.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -68,8 +64,8 @@ class DefaultMinCopiesTest extends CatalogFixture {
     }
 
     @Test
-    void onlyASingleCopyNeedsAllPeersUpgraded() {
-        GroupState mixed = Cluster.group(Cluster.able(tables), Map.of("a@a:1", 17, "b@b:1", 16));
+    void onlyASingleCopyNeedsAFinalizedUpgrade() {
+        beforeFinalization();
         for (Command command :
                 List.of(
                         createVolume("new", GIB, SINGLE),
@@ -78,12 +74,10 @@ class DefaultMinCopiesTest extends CatalogFixture {
                                 Map.of("deleteProtection", "true")),
                         new Command.ConfigureVolume(db.id(), DEFAULT, SINGLE),
                         new Command.ChangeSettings("db", Map.of("minCopies", "1")))) {
-            assertEquals(
-                    ErrorCode.WRONG_VERSION,
-                    refusal(answerOf(Planner.plan(tables, mixed, command))));
+            refused(ErrorCode.WRONG_VERSION, command);
         }
-        eventOf(Planner.plan(tables, mixed, createVolume("new", GIB, DEFAULT)));
-        eventOf(Planner.plan(tables, mixed, acquireLease(db.id(), 1)));
+        accepted(createVolume("new", GIB, DEFAULT));
+        accepted(acquireLease(db.id(), 1));
     }
 
     private VolumeRow withOneMirror() {
@@ -145,35 +139,28 @@ class DefaultMinCopiesTest extends CatalogFixture {
     }
 
     @Test
-    void withAnOlderPeerTheMirrorsAreRaisedInTwoSteps() {
+    void beforeFinalizationTheMirrorsAreRaisedInTwoSteps() {
         withOneMirror();
-        Answer answer = answerOf(planWithPeers(RAISE, 17, 16));
-        assertEquals(ErrorCode.WRONG_VERSION, refusal(answer));
-        assertTrue(answer.toString().contains("set --mirrors 2 first"), answer::toString);
+        beforeFinalization();
 
+        refused(ErrorCode.WRONG_VERSION, RAISE);
         minCopiesAfter("mirrors", 2);
-        eventOf(planWithPeers(new Command.ChangeSettings("db", Map.of("mirrors", "3")), 17, 16));
-    }
-
-    private Plan planWithPeers(Command command, int second, int third) {
-        Map<String, Integer> levels = Map.of("a@a:1", 17, "b@b:1", second, "c@c:1", third);
-        return Planner.plan(tables, Cluster.group(Cluster.able(tables), levels), command);
+        assertEquals(2, minCopiesAfter("mirrors", 3));
     }
 
     @Test
-    void waitingWritesCanBeReleasedWhileAPeerHasNotReported() {
-        for (Command lower :
-                List.of(
-                        new Command.ConfigureVolume(db.id(), DEFAULT, SINGLE),
-                        new Command.ChangeSettings("db", Map.of("minCopies", "1")))) {
-            assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(planWithPeers(lower, 17, 1))));
-            List.of(2, 3, 4).forEach(this::expire);
+    void waitingWritesCanBeReleasedDuringAnUpgrade() {
+        beforeFinalization();
+        List.of(2, 3, 4).forEach(this::expire);
 
-            eventOf(planWithPeers(lower, 17, 1));
-            assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(planWithPeers(lower, 17, 16))));
-            assertEquals(ErrorCode.WRONG_VERSION, refusal(answerOf(planWithPeers(lower, 1, 1))));
-            List.of(2, 3, 4).forEach(this::revive);
-        }
+        refused(
+                ErrorCode.WRONG_VERSION,
+                "ashlar cluster finalize",
+                new Command.ConfigureVolume(db.id(), DEFAULT, SINGLE));
+        refused(ErrorCode.CONFLICT, "--force", new Command.FinalizeUpgrade(false));
+        done(new Command.FinalizeUpgrade(true));
+
+        assertEquals(1, minCopiesAfter("minCopies", 1));
     }
 
     private static VolumePolicy restored(Map<String, String> saved) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.register;
@@ -61,7 +62,7 @@ public final class Drawn {
     public Drawn(MemoryTables tables, long seed) {
         this.tables = tables;
         this.random = new Random(seed);
-        apply(new Event.ClusterFormed(Cluster.ID));
+        apply(new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level()));
     }
 
     /** Runs random commands, and returns the events that were applied. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.exportRows;
 import static io.ashlar.metadata.catalog.Cluster.importRows;
@@ -59,7 +60,7 @@ class JobLawsTest {
     @Seeds({1, 2, 3, 4})
     void snapshotsExistOnlyDuringRunsAndEveryJobSucceedsOnceFaultsEnd(long seed) {
         random = new Random(seed);
-        Applier.apply(tables, new Event.ClusterFormed(Cluster.ID));
+        Applier.apply(tables, new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level()));
         submit(Cluster.register(1, 1));
         for (int step = 0; step < STEPS; step++) {
             tick().forEach(this::propose);

@@ -40,7 +40,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -452,22 +451,21 @@ class JobsTest extends CatalogFixture {
     }
 
     @Test
-    void theLastBackupInEachStoreIsRecordedOnceAllPeersSupportThat() {
+    void theLastBackupInEachStoreIsRecordedOnceTheUpgradeIsFinalized() {
         VolumeId volume = new VolumeId(1);
         BackupRow local = new BackupRow(volume, new SnapshotId(1), now, "/local", "n", List.of());
         BackupRow remote = new BackupRow(volume, new SnapshotId(2), now, "/remote", "n", List.of());
         tables.backups().put(volume, remote.after(Optional.of(local)));
         Command command = new Command.RecordBackup(remote, 0, 0);
 
-        for (int level : List.of(16, 17)) {
-            GroupState group =
-                    Cluster.group(Cluster.able(tables), Map.of("m1@127.0.0.1:7100", level));
-            Event event =
-                    ((Plan.Proposed) Planner.plan(tables, group, command)).event().unwrapped();
-            assertEquals(
-                    level == 17 ? local.inEachStore() : List.of(),
-                    ((Event.BackupRecorded) event).backup().otherStores());
-        }
+        assertEquals(local.inEachStore(), otherStores(command));
+        beforeFinalization();
+        assertEquals(List.of(), otherStores(command));
+    }
+
+    private List<BackupRow.InStore> otherStores(Command record) {
+        Event event = Cluster.eventOf(Planner.plan(tables, record)).unwrapped();
+        return ((Event.BackupRecorded) event).backup().otherStores();
     }
 
     @Test

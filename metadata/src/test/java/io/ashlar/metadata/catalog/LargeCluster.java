@@ -53,7 +53,10 @@ final class LargeCluster {
         this.storage = storage;
         this.deviceBytes = volumes * TIB * MIRRORS * 3 / 2 / ((long) servers * DEVICES_EACH);
         this.group = observe();
-        storage.apply(tables -> Applier.apply(tables, new Event.ClusterFormed(Cluster.ID)));
+        storage.apply(tables ->
+                Applier.apply(
+                        tables,
+                        new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level())));
         addServers(servers);
         for (int v = 0; v < volumes; v++) {
             submit(Cluster.createVolume("v" + v, TIB, MIRRORS));

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -298,7 +299,7 @@ class LawsTest {
         MemoryTables tables = new MemoryTables();
         MemoryTables replayed = new MemoryTables();
         Drawn drawn = new Drawn(tables, seed);
-        Applier.apply(replayed, new Event.ClusterFormed(Cluster.ID));
+        Applier.apply(replayed, new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level()));
         int inTurn = 0;
         for (int i = 0; i < COMMANDS / 4; i++) {
             List<Event> planned = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
@@ -43,7 +44,10 @@ final class ManySnapshots {
 
     ManySnapshots(Storage storage, int servers, int volumes, int snapshotsEach) {
         this.storage = storage;
-        storage.apply(tables -> Applier.apply(tables, new Event.ClusterFormed(Cluster.ID)));
+        storage.apply(tables ->
+                Applier.apply(
+                        tables,
+                        new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level())));
         group = Cluster.leader(reports(servers), 0);
         for (int n = 1; n <= servers; n++) {
             submit(Cluster.register(n, 1));

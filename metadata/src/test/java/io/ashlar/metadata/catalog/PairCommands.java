@@ -379,6 +379,7 @@ final class PairCommands {
                 new Command.ConfirmHostKey(PairCluster.HOST_WITH_KEY, "a2V5", true),
                 new Command.RemoveHostKey(PairCluster.HOST_WITH_KEY, true),
                 new Command.SwitchBalancer(true),
+                new Command.FinalizeUpgrade(false),
                 new Command.ConfigureDeletion(
                         DeletionSettings.of(Optional.of(PairCluster.HOURLY), false)),
                 new Command.CancelOperation(ID),

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.assertContains;
@@ -113,7 +114,7 @@ class RemovalTest extends CatalogFixture {
     @Test
     void whatWasPlannedOnADeviceThatIsGoneIsPlannedAgain() {
         MemoryTables tables = new MemoryTables();
-        Applier.apply(tables, new Event.ClusterFormed(Cluster.ID));
+        Applier.apply(tables, new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level()));
         for (int n = 1; n <= 2; n++) {
             Applier.apply(tables, eventOf(Planner.plan(tables, register(n, 1))));
         }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,7 +40,12 @@ class TokenLawsTest {
     void quotasPrefixesKeysAndNamesHoldInMemoryAndOnDisk(long seed, @TempDir Path directory) {
         Drawn drawn = new Drawn(tables, seed);
         List<Stamped> log =
-                new ArrayList<>(List.of(new Stamped(new Event.ClusterFormed(Cluster.ID), 0)));
+                new ArrayList<>(
+                        List.of(
+                                new Stamped(
+                                        new Event.ClusterFormed(
+                                                Cluster.ID, ClusterVersion.LATEST.level()),
+                                        0)));
         List<Event> planned = new ArrayList<>();
         int stale = 0;
         for (int i = 1; i <= COMMANDS; i++) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.NEW_LEADER;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.eventOf;
@@ -85,7 +86,10 @@ public final class UsageBench {
     }
 
     private void create(int volumes) {
-        storage.apply(tables -> Applier.apply(tables, new Event.ClusterFormed(Cluster.ID)));
+        storage.apply(tables ->
+                Applier.apply(
+                        tables,
+                        new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level())));
         for (int n = 1; n <= SERVERS; n++) {
             submit(Cluster.register(n, 1, "zone-" + n, 1L << 50));
             reachability.heard(new Query.Heartbeat(Cluster.server(n), 1, Cluster.ABLE));

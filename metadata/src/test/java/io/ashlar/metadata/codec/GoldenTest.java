@@ -170,6 +170,7 @@ class GoldenTest {
                                 ExtentRow.class,
                                 ExtentRow.born(extent, volume, 0, List.of(new MirrorId(3)))
                                         .withLosses(LossHistory.NONE.withTold(List.of(6L, 7L)))),
+                () -> checkEntry("a00601a26a03a86a11", new Event.VersionRaised(17)),
                 () -> checkRow("1801", DeletionSettings.class, explicit),
                 () ->
                         checkRow(

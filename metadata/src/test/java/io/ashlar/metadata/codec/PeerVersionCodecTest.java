@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 
 class PeerVersionCodecTest {
 
-    private static final Reply LEVEL = new Reply.Answered(new Answer.Abilities(9));
+    private static final Reply LEVEL = new Reply.Answered(new Answer.Abilities(9, 0));
 
     @Test
     void theReplyHasFixedBytesAndIsReadWithAndWithoutItsVersion() {
-        byte[] reply = PeerVersionCodec.toBytes(9, "0.2.0");
+        byte[] reply = PeerVersionCodec.toBytes(new Answer.Abilities(9, 0), "0.2.0");
 
         assertEquals("0a0b620908091205302e322e30", HexFormat.of().formatHex(reply));
         assertEquals("0.2.0", PeerVersionCodec.fromBytes(ByteBuffer.wrap(reply)));

@@ -498,7 +498,7 @@ public final class Samples {
 
     static List<Event> events() {
         return List.of(
-                new Event.ClusterFormed(CLUSTER),
+                new Event.ClusterFormed(CLUSTER, 0),
                 new Event.ServerRegistered(OptionalLong.of(-8), SERVER_ROW, List.of(DEVICE_ROW)),
                 new Event.ServerRegistered(OptionalLong.empty(), SERVER_ROW, List.of()),
                 new Event.DeviceReported(SERVER, DEVICE, DeviceState.ONLINE),
@@ -758,7 +758,8 @@ public final class Samples {
                 new Event.SourceChanged(VOLUME, 2, Optional.of(SOURCE)),
                 new Event.SourceChanged(VOLUME, 3, Optional.empty()),
                 new Event.SourceAbandoned(VOLUME),
-                new Event.TokenRenewed(320, 5));
+                new Event.TokenRenewed(320, 5),
+                new Event.VersionRaised(17));
     }
 
     static List<Command> commands() {
@@ -772,7 +773,8 @@ public final class Samples {
                         "zone-a",
                         PEER,
                         NBD,
-                        List.of(new Command.OfferedDevice(DEVICE, "/disk/1", 1L << 41))),
+                        List.of(new Command.OfferedDevice(DEVICE, "/disk/1", 1L << 41)),
+                        0),
                 new Command.ReportDevice(SERVER, DEVICE, true),
                 new Command.AcquireLease(VOLUME, HOLDER, true),
                 new Command.ReleaseLease(VOLUME, HOLDER, 9),
@@ -821,7 +823,8 @@ public final class Samples {
                         "a",
                         PEER,
                         NBD,
-                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1, GENERATION))),
+                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1, GENERATION)),
+                        0),
                 new Command.RemoveJob(310),
                 new Command.RequestJob(310, 6),
                 new Command.StartJob(310, 6, 7, AT),
@@ -996,7 +999,8 @@ public final class Samples {
                 new Command.ChangeSource(VOLUME, SOURCE.source()),
                 new Command.AbandonSource(VOLUME),
                 new Command.RemoveSource(VOLUME),
-                new Command.RenewToken("ci", true));
+                new Command.RenewToken("ci", true),
+                new Command.FinalizeUpgrade(true));
     }
 
     private static final ServerReport REPORT =
@@ -1340,7 +1344,7 @@ public final class Samples {
                                                 List.of(EXTENT_ROW.withOverride(OVERRIDE)))))),
                 new Reply.Answered(
                         new Answer.Volumes(List.of(VOLUME_ROW.grown(1L << 41, List.of())))),
-                new Reply.Answered(new Answer.Abilities(2)),
+                new Reply.Answered(new Answer.Abilities(2, 0)),
                 new Reply.Answered(
                         new Answer.Volumes(
                                 List.of(VOLUME_ROW), List.of(new VolumeHealth(2, 1)), "")),

@@ -183,7 +183,7 @@ class GroupTest {
     @Test
     void tellsAClientItsFeatureLevel() {
         assertEquals(
-                new Answer.Abilities(ClusterVersion.LATEST.level()),
+                Answer.Abilities.of(ClusterVersion.LATEST),
                 client.ask(new Query.ShowFeatureLevel()));
     }
 

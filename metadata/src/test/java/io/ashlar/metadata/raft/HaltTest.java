@@ -167,7 +167,7 @@ class HaltTest {
         machine.tables().rebuild(Optional.empty());
         machine.getLifeCycle().startAndTransition(() -> {});
         machine.pause();
-        Event event = new Event.ClusterFormed(Cluster.ID);
+        Event event = new Event.ClusterFormed(Cluster.ID, 0);
         machine.applyTransaction(entry(machine, EventCodec.toBytes(event))).join();
         assertEquals(List.of(), List.copyOf(halts));
         machine.close();
@@ -198,7 +198,7 @@ class HaltTest {
         CheckpointStorage checkpoints = (CheckpointStorage) machine.getStateMachineStorage();
         checkpoints.open(directory);
         machine.tables().rebuild(Optional.empty());
-        Event event = new Event.ClusterFormed(Cluster.ID);
+        Event event = new Event.ClusterFormed(Cluster.ID, 0);
         machine.applyTransaction(entry(machine, EventCodec.toBytes(event))).join();
         machine.tables().checkpoint(new Applied(1, 7), directory.resolve("flushed"));
         rot(directory.resolve("tables"));

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.catalog.Cluster;
 import static io.ashlar.metadata.catalog.Cluster.server;
 
 import io.ashlar.metadata.api.Query;
@@ -18,7 +19,7 @@ final class HeartbeatLoop implements AutoCloseable {
         var _ =
                 timer.scheduleWithFixedDelay(
                         () -> {
-                            client.ask(new Query.Heartbeat(server(n), 1));
+                            client.ask(new Query.Heartbeat(server(n), 1, Cluster.ABLE));
                             beats.incrementAndGet();
                         },
                         0,

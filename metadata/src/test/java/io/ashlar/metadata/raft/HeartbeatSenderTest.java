@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.catalog.Cluster;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class HeartbeatSenderTest {
 
-    private static final Query.Heartbeat BEAT = new Query.Heartbeat(server(1), 1);
+    private static final Query.Heartbeat BEAT = new Query.Heartbeat(server(1), 1, Cluster.ABLE);
     private static final Duration LONG = Duration.ofSeconds(30);
 
     @TempDir private Path directory;

@@ -47,7 +47,7 @@ class ManyCallersTest {
                             new VolumePolicy(1, 1, new VolumeLimits(500, 0, Duration.ZERO)));
             TestGroup.await(() -> client.submit(limited) instanceof Answer.Volume);
             TestGroup.await(() ->
-                    client.ask(new Query.Heartbeat(Cluster.server(1), 1))
+                    client.ask(new Query.Heartbeat(Cluster.server(1), 1, Cluster.ABLE))
                                     instanceof Answer.Heard heard
                             && heard.notice().isPresent());
 
@@ -61,7 +61,7 @@ class ManyCallersTest {
 
             for (int i = 0; i < VOLUMES; i++) {
                 if (i % CALLERS == 0) { // however slow the machine is, the session lasts
-                    client.ask(new Query.Heartbeat(Cluster.server(1), 1));
+                    client.ask(new Query.Heartbeat(Cluster.server(1), 1, Cluster.ABLE));
                 }
                 assertEquals("v" + i, Cluster.view(answers.get(i).join()).volume().name());
             }

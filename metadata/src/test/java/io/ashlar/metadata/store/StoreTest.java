@@ -125,7 +125,7 @@ class StoreTest {
     void aRebuildForgetsWhatIsNotInTheCheckpoint(@TempDir Path directory) {
         try (LiveTables tables = new LiveTables(directory.resolve("live"))) {
             tables.rebuild(Optional.empty());
-            apply(tables, 0, new Event.ClusterFormed(Cluster.ID));
+            apply(tables, 0, new Event.ClusterFormed(Cluster.ID, 0));
             Path checkpoint = directory.resolve("checkpoint");
             tables.checkpoint(new Applied(1, 0), checkpoint);
             Plan plan = tables.read(view -> Planner.plan(view, register(1, 1)));
@@ -163,7 +163,7 @@ class StoreTest {
     void aReadSeesOnePointOfTheLog(@TempDir Path directory) {
         try (LiveTables tables = new LiveTables(directory)) {
             tables.rebuild(Optional.empty());
-            apply(tables, 0, new Event.ClusterFormed(Cluster.ID));
+            apply(tables, 0, new Event.ClusterFormed(Cluster.ID, 0));
             tables.read(view -> {
                 Plan plan = Planner.plan(view, register(1, 1));
                 apply(tables, 1, ((Plan.Proposed) plan).event());
@@ -184,7 +184,8 @@ class StoreTest {
     @Test
     void tablesAreThoseOfTheFirstVersionUntilTheyHaveMore(@TempDir Path directory)
             throws RocksDBException {
-        List<Event> log = Drawn.run(new MemoryTables(), 3, 3000);
+        List<Event> log = new ArrayList<>(Drawn.run(new MemoryTables(), 3, 3000));
+        log.set(0, new Event.ClusterFormed(Cluster.ID, 0));
         Path live = directory.resolve("live");
         Path checkpoint = directory.resolve("checkpoint");
         try (LiveTables tables = new LiveTables(live)) {
@@ -386,7 +387,7 @@ class StoreTest {
         Path checkpoint = directory.resolve("checkpoint");
         try (LiveTables tables = new LiveTables(directory.resolve("live"))) {
             tables.rebuild(Optional.empty());
-            apply(tables, 0, new Event.ClusterFormed(Cluster.ID));
+            apply(tables, 0, new Event.ClusterFormed(Cluster.ID, 0));
             tables.checkpoint(new Applied(1, 0), checkpoint);
             for (Path table : tableFiles(checkpoint)) {
                 byte[] bytes = Files.readAllBytes(table);
@@ -442,7 +443,7 @@ class StoreTest {
     void aSlowReaderLeavesNoOldServersForTheNext(@TempDir Path directory) {
         try (LiveTables tables = new LiveTables(directory)) {
             tables.rebuild(Optional.empty());
-            apply(tables, 0, new Event.ClusterFormed(Cluster.ID));
+            apply(tables, 0, new Event.ClusterFormed(Cluster.ID, 0));
             assertEquals(
                     List.of(),
                     tables.read(view -> {

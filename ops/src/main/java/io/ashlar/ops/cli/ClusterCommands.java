@@ -1,5 +1,9 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.api.Command.FinalizeUpgrade;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
@@ -29,11 +33,11 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ashlar cluster}: restarts, stops and starts the daemons of all machines. */
+/** {@code ashlar cluster}: restarts, stops and starts all daemons, and finalizes an upgrade. */
 @Command(
         name = "cluster",
         description =
-                "Restarts, shuts down or starts all daemons of a cluster that 'init' has set up.")
+                "Finalizes an upgrade, or restarts, shuts down or starts all daemons of a cluster that 'init' has set up.")
 final class ClusterCommands {
     /** Well above the time after which systemd kills a daemon that does not stop. */
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
@@ -77,6 +81,27 @@ final class ClusterCommands {
                                 check)
                         .run();
         session.print(new DoneReport("restarted", "the cluster", warnings));
+    }
+
+    @Command(
+            name = "finalize",
+            description =
+                    "Enables the features of this release, and rules out a rollback. Run it when all metadata peers and servers are upgraded.")
+    void finalizeUpgrade(
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Accepts unreachable metadata peers and servers, which can then only return upgraded.")
+                    boolean force) {
+        if (session.ask(new Query.ShowFeatureLevel(), Answer.Abilities.class).events()
+                < ClusterVersion.LATEST.level()) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION,
+                    "the upgrade cannot be finalized until the metadata leader runs %s: 'ashlar status' names the older processes"
+                            .formatted(ClusterVersion.LATEST));
+        }
+        session.submit(new FinalizeUpgrade(force), Answer.Done.class);
+        session.print(new DoneReport("finalized", "the upgrade"));
     }
 
     @LongRunning(until = "all daemons have stopped", local = true)

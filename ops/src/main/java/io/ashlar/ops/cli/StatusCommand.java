@@ -1,5 +1,7 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.api.Query.ShowFeatureLevel;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ShowStatus;
@@ -34,6 +36,7 @@ final class StatusCommand implements Runnable {
             Answer.Status status,
             OutagesReport outages,
             Answer.Servers servers,
+            ClusterVersion version,
             Optional<Answer.Balance> balance,
             Optional<ReplicationReport.Summary> replication) {
         static State ask(MetadataClient metadata) {
@@ -42,6 +45,7 @@ final class StatusCommand implements Runnable {
                     status,
                     OutagesReport.ask(metadata, status),
                     metadata.serverDetails(),
+                    metadata.ask(new ShowFeatureLevel(), Answer.Abilities.class).clusterVersion(),
                     BalanceSummary.ask(metadata),
                     Rejections.ifSupported(new ReplicationGroups(metadata)::all)
                             .flatMap(ReplicationReport.Summary::of));
@@ -70,6 +74,7 @@ final class StatusCommand implements Runnable {
                         report,
                         state.outages(),
                         ClusterVersions.of(PeerVersions.ask(probe, peers, status), state.servers()),
+                        state.version(),
                         state.replication()));
     }
 

@@ -1,5 +1,9 @@
 package io.ashlar.ops.report;
 
+import tools.jackson.databind.ser.std.ToStringSerializer;
+import tools.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.ashlar.metadata.model.ClusterVersion;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.Optional;
 
@@ -8,8 +12,15 @@ public record VersionedStatusReport(
         @JsonUnwrapped StatusReport status,
         @JsonUnwrapped OutagesReport outages,
         @JsonUnwrapped ClusterVersions running,
+        @JsonSerialize(using = ToStringSerializer.class) ClusterVersion clusterVersion,
         Optional<ReplicationReport.Summary> replication)
         implements Report {
+
+    /** Whether the last upgrade can no longer be rolled back. */
+    @JsonProperty
+    public boolean finalized() {
+        return clusterVersion == ClusterVersion.LATEST;
+    }
 
     @Override
     public String text() {
@@ -18,6 +29,14 @@ public record VersionedStatusReport(
                 + replication.map(ReplicationReport.Summary::text).orElse("")
                 + "\nversion   "
                 + running.text()
+                + rollback()
                 + Warning.text(status.problems());
+    }
+
+    private String rollback() {
+        return finalized()
+                ? ""
+                : "\nupgrade   not finalized: it can be rolled back to %s, and new features wait for 'ashlar cluster finalize'"
+                        .formatted(clusterVersion);
     }
 }

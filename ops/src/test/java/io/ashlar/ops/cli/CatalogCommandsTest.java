@@ -89,6 +89,7 @@ class CatalogCommandsTest {
             device set-class: SetDeviceClass
             device undrain: DrainDevice
             mirror move: MoveMirrors
+            cluster finalize: FinalizeUpgrade
             settings: Configure SwitchBalancer ConfigureDeletion
             dev: CreateVolume
             train: CreateVolume

@@ -299,6 +299,19 @@ final class LocalCluster implements AutoCloseable {
         control(directory, "restart", process);
     }
 
+    /** Restarts a process with the build that started the cluster. */
+    void restartReleased(String process) {
+        runWith("", command(builtIn, directory, "restart", process));
+    }
+
+    /** Like {@link #restartReleased}, but the process must refuse to start. Returns its log. */
+    String restartReleasedFails(String process) {
+        Program.runToFailure(
+                COMMAND_LIMIT,
+                command(builtIn, directory, "restart", process).toArray(String[]::new));
+        return log(process);
+    }
+
     /** Restarts a process with additional JVM options. */
     void restartWith(String process, String javaOptions) {
         runWith(javaOptions, command(OPS, directory, "restart", process));

@@ -85,6 +85,33 @@ final class ReleasedData {
         VOLUMES.forEach(volume -> cluster.awaitInSync(volume, LIMIT));
     }
 
+    /** Uses this build to write, take a snapshot and run a scheduled backup to a second store. */
+    void useBeforeRollback() throws IOException {
+        change("clone", "write -P 6 5M 36k", "write -z 1M 512k");
+        cluster.ashlar("snapshot", "create", "clone@upgraded");
+        copyImage("clone", "clone@upgraded");
+        cluster.ashlar(backup("create", "clone@upgraded"));
+        change("clone", "write -P 7 5M 4k");
+        try (Program _ = cluster.startRunner("runner-1", directory)) {
+            cluster.ashlar("backup", "schedule", "clone", "--every=1w", secondStore());
+            cluster.ashlar("backup", "run", "clone");
+        }
+        cluster.ashlar("token", "create", "upgraded", "--role", "viewer");
+    }
+
+    /** Uses the released command line to find what {@link #useBeforeRollback} has made. */
+    void useAfterRollback() throws IOException {
+        assertTrue(cluster.releasedAshlar("token", "list").contains("upgraded"));
+        assertTrue(cluster.releasedAshlar("backup", "schedules").contains("second-store"));
+        cluster.releasedAshlar("backup", "restore", "clone", "--to", "scheduled", secondStore());
+        copyImage("clone", "scheduled");
+        change("clone", "write -P 8 5M 8k");
+    }
+
+    private String secondStore() throws IOException {
+        return "--store=" + Files.createDirectories(directory.resolve("second-store"));
+    }
+
     /**
      * Uses this build to restore the old backups, extend and prune their chain, and write to the
      * old volumes.

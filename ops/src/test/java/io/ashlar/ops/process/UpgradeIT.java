@@ -1,5 +1,6 @@
 package io.ashlar.ops.process;
 
+import java.util.function.Consumer;
 import static io.ashlar.ops.process.ReleasedData.assertIdentical;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -23,8 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a rolling upgrade from a released version to this build while clients write. Both versions
- * must work together, and no acknowledged write or existing data may be lost.
+ * Tests a rolling upgrade from a released version to this build while clients write, its rollback
+ * and its finalization. Both versions must work together, and no acknowledged write or existing
+ * data may be lost.
  */
 @Tag("long")
 class UpgradeIT {
@@ -92,6 +94,28 @@ class UpgradeIT {
                     }
                 }
                 awaitVersions(cluster, order, false);
+                data.useBeforeRollback();
+                assertContains(cluster.ashlar("status"), "ashlar cluster finalize");
+                assertContains(
+                        cluster.ashlarFails("volume", "set", "log", "--min-copies", "1"),
+                        "ashlar cluster finalize");
+
+                // The peers write a snapshot when they stop, so the release opens new table files.
+                restartAll(cluster, order.reversed(), cluster::restartReleased, one, other);
+                data.useAfterRollback();
+                data.assertIntact("server-2");
+
+                restartAll(
+                        cluster, order.subList(0, order.size() - 1), cluster::restart, one, other);
+                Await.until(
+                        "finalize names the old process",
+                        LIMIT,
+                        () -> cluster.ashlarFails("cluster", "finalize"),
+                        refusal ->
+                                refusal.contains(order.getLast())
+                                        || refusal.contains("the metadata leader runs"));
+                restartAll(cluster, List.of(order.getLast()), cluster::restart, one, other);
+                awaitVersions(cluster, order, false);
                 check(name, one.finish());
                 check(name, other.finish());
             }
@@ -105,6 +129,7 @@ class UpgradeIT {
             }
             assertSafeDefaults(cluster, undeleteDays);
             assertOneCopyIsNotEnough(cluster);
+            assertTheReleaseIsRefused(cluster);
             cluster.kill("server-1");
             for (String server : SERVERS) {
                 String copy = scratch.resolve(server).toString();
@@ -142,7 +167,8 @@ class UpgradeIT {
     }
 
     /**
-     * Kills two servers. A write to an old volume then waits until the operator accepts one copy.
+     * Kills two servers. A write to an old volume then waits until the operator accepts one copy,
+     * which needs a finalized upgrade.
      */
     private static void assertOneCopyIsNotEnough(LocalCluster cluster) {
         cluster.kill("server-2");
@@ -156,8 +182,36 @@ class UpgradeIT {
                     () -> cluster.ashlar("status"),
                     status -> status.contains("ashlar volume set log --min-copies 1"));
             assertTrue(write.running(), write::output);
+            assertContains(
+                    cluster.ashlarFails("cluster", "finalize"), "server server-2, server server-3");
+            cluster.ashlar("cluster", "finalize", "--force");
             cluster.ashlar("volume", "set", "log", "--min-copies", "1");
             assertTrue(write.succeed(LIMIT).contains("wrote 4096/4096"), write::output);
+        }
+    }
+
+    private static void assertTheReleaseIsRefused(LocalCluster cluster) {
+        assertTrue(cluster.ashlarJson("status", "-o", "json").get("finalized").asBoolean());
+        assertContains(
+                cluster.restartReleasedFails("server-3"),
+                "runs an older release: start it as 0.4.0");
+        assertContains(
+                cluster.restartReleasedFails("metadata-3"),
+                "have format 13, this version reads up to 12");
+    }
+
+    /** Restarts one process at a time, while the writers continue. */
+    private static void restartAll(
+            LocalCluster cluster,
+            List<String> processes,
+            Consumer<String> restart,
+            Writer... writers) {
+        for (String process : processes) {
+            restart.accept(process);
+            Stream.of(writers).forEach(writer -> writer.awaitMore(WRITES, LIMIT));
+            if (SERVERS.contains(process)) {
+                Stream.of("log", "files").forEach(volume -> cluster.awaitInSync(volume, LIMIT));
+            }
         }
     }
 
@@ -204,5 +258,9 @@ class UpgradeIT {
     private static void check(String name, JsonNode summary) {
         System.out.println(name + ": " + summary);
         assertEquals(0, summary.get("lost").size(), summary::toString);
+    }
+
+    private static void assertContains(String text, String part) {
+        assertTrue(text.contains(part), text);
     }
 }

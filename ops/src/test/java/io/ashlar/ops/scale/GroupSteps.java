@@ -1,5 +1,6 @@
 package io.ashlar.ops.scale;
 
+import io.ashlar.ops.testing.MemoryCluster;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.DeviceId;
@@ -186,7 +187,10 @@ record GroupSteps(Processes processes, MetadataClient client) {
                     while (!over.get()) {
                         long began = System.nanoTime();
                         for (int i = first; i < count; i += CALLERS) {
-                            clients.get(first).ask(new Query.Heartbeat(servers.get(i), 1));
+                            clients.get(first)
+                                    .ask(
+                                            new Query.Heartbeat(
+                                                    servers.get(i), 1, MemoryCluster.CURRENT));
                             beats.incrementAndGet();
                         }
                         LockSupport.parkNanos(began + HEARTBEAT.toNanos() - System.nanoTime());

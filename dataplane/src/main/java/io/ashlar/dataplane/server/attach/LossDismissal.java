@@ -95,7 +95,7 @@ final class LossDismissal {
                 return;
             }
             if (shared) {
-                checkLeader(now);
+                checkVersion(now);
             }
             var _ = client.submit(new Command.ChangeMembers(changes));
         }
@@ -125,11 +125,11 @@ final class LossDismissal {
                 .anyMatch(other -> !other.readOnly() && other.number() != publication);
     }
 
-    /** A leader of release 0.3.0 would ignore the publication, and end the reports for all. */
-    private void checkLeader(VolumeView view) {
+    /** Before cluster version 0.4.0, the reports can only be ended for all publications. */
+    private void checkVersion(VolumeView view) {
         if (publication == 0
                 || !(client.ask(new Query.ShowFeatureLevel()) instanceof Answer.Abilities leader)
-                || leader.events() < ClusterVersion.V0_4_0.level()) {
+                || !leader.clusterVersion().isAtLeast(ClusterVersion.V0_4_0)) {
             throw new StorageException(
                     ErrorCode.HELD,
                     "volume '%s' is also published to others, which may have lost writes"

@@ -24,6 +24,7 @@ public final class EventApplier {
     private static ApplyResult dispatch(Tables tables, Event event) {
         return switch (event) {
             case Event.ClusterFormed e -> formed(tables, e);
+            case Event.VersionRaised e -> raised(tables, e.versionLevel());
             case Event.ServerRegistered e -> ServerChanges.registered(tables, e);
             case Event.DeviceSlowChanged e -> ServerChanges.slow(tables, e);
             case Event.DeviceReported e -> ServerChanges.reported(tables, e);
@@ -144,6 +145,11 @@ public final class EventApplier {
             return new Stale("the cluster is formed");
         }
         tables.putCluster(tables.cluster().withId(e.cluster()));
+        return raised(tables, e.versionLevel());
+    }
+
+    private static ApplyResult raised(Tables tables, int level) {
+        tables.putTally(tables.tally().withLevel(level));
         return new Applied(new Answer.Done());
     }
 

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.catalog.rules.VersionRule;
 import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.plan.Decision.Answered;
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -13,7 +13,6 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.table.TablesView;
-import java.util.List;
 
 /** Routes each command to the class that validates it and builds its event. */
 public final class CommandPlanner {
@@ -25,29 +24,11 @@ public final class CommandPlanner {
         try {
             Decision plan = checked(tables, leader, command);
             if (plan instanceof Proposed(Event event)) {
-                checkFeatureLevel(event, tables, leader);
+                VersionRule.check(tables, event);
             }
             return plan;
         } catch (Refusal refusal) {
             return new Answered(refusal.answer());
-        }
-    }
-
-    /**
-     * Refuses an event that would halt a metadata peer of an earlier version. Once any event of a
-     * feature level has been applied, all peers are known to support that level, including those
-     * that are down.
-     */
-    private static void checkFeatureLevel(Event event, TablesView tables, LeaderView leader) {
-        if (event.level() <= Math.max(tables.tally().level(), ClusterVersion.MINIMUM.level())) {
-            return;
-        }
-        List<String> behind = leader.peersBelow(event.level());
-        if (!behind.isEmpty() && !PolicyPlans.mayLeaveBehind(tables, leader, event, behind)) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "this operation needs all metadata peers to run this version; these are older or have not reported their version: %s"
-                            .formatted(String.join(", ", behind)));
         }
     }
 
@@ -94,7 +75,7 @@ public final class CommandPlanner {
             case Command.RequestJob c -> JobPlans.request(tables, c);
             case Command.StartJob c -> JobPlans.start(tables, leader, c);
             case Command.EndJob c -> JobPlans.end(tables, c);
-            case Command.RecordBackup c -> JobPlans.record(tables, leader, c);
+            case Command.RecordBackup c -> JobPlans.record(tables, c);
             case Command.RegisterRunner c -> JobPlans.register(tables, c);
             case Command.RemoveRunner c -> JobPlans.remove(tables, c);
             case Command.CloneSnapshot c ->
@@ -148,6 +129,7 @@ public final class CommandPlanner {
             case Command.ResumeInSync c -> OverridePlans.resume(tables, leader, c.override());
             case Command.OverrideWithZeros c -> OverridePlans.override(tables, leader, c);
             case Command.FormCluster c -> formCluster(tables, c);
+            case Command.FinalizeUpgrade c -> finalizeUpgrade(tables, leader, c);
             case Command.EnterMaintenance c -> MaintenancePlans.enter(tables, leader, c);
             case Command.ExitMaintenance c -> MaintenancePlans.exit(tables, c);
             case Command.ExpireMaintenance c -> MaintenancePlans.expire(tables, c);
@@ -221,11 +203,21 @@ public final class CommandPlanner {
 
     private static Decision formCluster(TablesView tables, Command.FormCluster c) {
         if (tables.cluster().id().isEmpty()) {
-            return new Proposed(new Event.ClusterFormed(c.cluster()));
+            return new Proposed(
+                    new Event.ClusterFormed(c.cluster(), ClusterVersion.LATEST.level()));
         }
         if (tables.cluster().id().get().equals(c.cluster())) {
             return new Answered(new Answer.Done());
         }
         throw Refusal.conflict("the cluster is " + tables.cluster().id().get() + " already");
+    }
+
+    private static Decision finalizeUpgrade(
+            TablesView tables, LeaderView leader, Command.FinalizeUpgrade c) {
+        if (tables.version() == ClusterVersion.LATEST) {
+            return new Answered(new Answer.Done());
+        }
+        VersionRule.checkUpgraded(tables, leader, c.force());
+        return new Proposed(new Event.VersionRaised(ClusterVersion.LATEST.level()));
     }
 }

@@ -242,6 +242,7 @@ record CommandScope(Role role, List<String> names, String text) {
                                     + c.deviceClass().name());
             case Command.EnterMaintenance c -> admin(c.server() + " is in maintenance mode");
             case Command.ExitMaintenance c -> admin(c.server() + " left maintenance mode");
+            case Command.FinalizeUpgrade _ -> admin("the upgrade was finalized");
             case Command.Configure _, Command.SwitchBalancer _ ->
                     admin("the cluster's settings were changed");
             default ->

@@ -137,9 +137,8 @@ final class JobPlans {
         return new Proposed(new Event.JobEnded(c.job(), c.epoch(), c.complete(), failure));
     }
 
-    static Decision record(TablesView tables, LeaderView leader, Command.RecordBackup c) {
-        int level = ClusterVersion.V0_4_0.level();
-        boolean byStore = tables.tally().level() >= level || leader.peersBelow(level).isEmpty();
+    static Decision record(TablesView tables, Command.RecordBackup c) {
+        boolean byStore = tables.version().isAtLeast(ClusterVersion.V0_4_0);
         BackupRow backup = c.backup();
         if (c.job() != 0) {
             checkRunning(tables, c.job(), c.epoch());

@@ -1,8 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.model.ClusterVersion;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -23,7 +20,6 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -80,9 +76,6 @@ final class PolicyPlans {
                 checkMovesFit(tables, placement, row, next);
             }
         }
-        if (next.minCopiesDeferred() && !row.policy().minCopiesDeferred()) {
-            checkPeersCanDefer(tables, leader, row);
-        }
         return new Proposed(new Event.VolumeConfigured(row.id(), row.policy(), next));
     }
 
@@ -94,40 +87,6 @@ final class PolicyPlans {
         return next.withMinCopiesDeferred(
                 next.raisesDefaultMinCopies(row.policy())
                         && (!row.live() || !Availability.hasSecondCopy(tables, row)));
-    }
-
-    private static void checkPeersCanDefer(TablesView tables, LeaderView leader, VolumeRow row) {
-        int level = ClusterVersion.V0_4_0.level();
-        List<String> behind = leader.peersBelow(level);
-        if (tables.tally().level() < level && !behind.isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "writes to volume '%s' would wait for its second copy, because these metadata peers are older or have not reported their version: %s. Upgrade them, or set --mirrors 2 first, and more when the volume is healthy"
-                            .formatted(row.name(), String.join(", ", behind)));
-        }
-    }
-
-    /**
-     * Whether an event may be written although these peers have not reported its feature level.
-     * Accepting a single copy ends an outage, so it cannot wait for a minority that is down. If
-     * such a peer is older, it halts at the event until it is upgraded.
-     */
-    static boolean mayLeaveBehind(
-            TablesView tables, LeaderView leader, Event event, List<String> behind) {
-        Event change =
-                event.unwrapped() instanceof Event.VolumeSettingsChanged all
-                        ? all.policy()
-                        : event.unwrapped();
-        if (!(change instanceof Event.VolumeConfigured e)
-                || !e.next().allowsSingleCopy()
-                || 2 * behind.size() >= leader.peers().size()
-                || !behind.equals(leader.peersBelow(2))) {
-            return false;
-        }
-        Set<DeviceId> missing = new Availability(tables, leader).missing();
-        return tables.volumes().require(e.volume()).extents().stream()
-                .anyMatch(id ->
-                        Availability.writesWait(tables, tables.extents().require(id), missing));
     }
 
     /** Refuses a policy if a mirror that it rejects has no device to move to. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.catalog.rules.VersionRule;
 import static io.ashlar.metadata.catalog.plan.Decision.Answered;
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
@@ -46,6 +47,7 @@ final class ServerPlans {
                         .orElseThrow(() ->
                                 Refusal.unavailable(
                                         "the cluster is not formed yet; register again"));
+        VersionRule.checkServer(tables, c.server(), c.level());
         Optional<ServerRow> known = tables.servers().get(c.server());
         if (known.isPresent() && !known.get().identity().equals(c.identity())) {
             throw Refusal.alreadyExists(

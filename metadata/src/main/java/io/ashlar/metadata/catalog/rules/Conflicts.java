@@ -110,6 +110,7 @@ public final class Conflicts {
                     Event.BalancerSwitched _,
                     Event.CertificatesReported _,
                     Event.ClusterFormed _,
+                    Event.VersionRaised _,
                     Event.DeletionConfigured _,
                     Event.DeviceClassSet _,
                     Event.DeviceDraining _,

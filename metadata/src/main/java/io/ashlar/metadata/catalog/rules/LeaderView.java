@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * is replicated. The collections are not copied.
  *
  * @param peers the metadata peers, as {@code id@host:port}; empty if the caller does not know them
- * @param levels the feature level that each metadata peer has reported
+ * @param levels the level of each reachable metadata peer's release, until the upgrade is finalized
  * @param reports the last heartbeat report of each live server
  * @param cutOff live servers that are partitioned from most of the others
  * @param inFlight the space on each device that is set aside for volumes whose creation has not
@@ -58,11 +58,6 @@ public record LeaderView(
                                 .formatted(server));
             }
         }
-    }
-
-    /** Returns the metadata peers that have not reported at least this feature level. */
-    public List<String> peersBelow(int level) {
-        return peers.stream().filter(peer -> levels.getOrDefault(peer, 0) < level).toList();
     }
 
     /**

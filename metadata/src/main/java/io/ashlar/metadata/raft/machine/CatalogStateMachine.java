@@ -1,5 +1,7 @@
 package io.ashlar.metadata.raft.machine;
 
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.Version;
 import io.ashlar.common.error.StorageException;
@@ -273,6 +275,12 @@ public final class CatalogStateMachine extends BaseStateMachine {
             updateLastAppliedTermIndex(applied.term(), applied.index());
             longPolls.recheck();
             replay.applied(events.size());
+            if (events.stream()
+                    .anyMatch(each -> each.event().unwrapped() instanceof Event.VersionRaised)) {
+                LOG.info("the upgrade is finalized, and can no longer be rolled back");
+                // The previous release then refuses the tables at its start, before it joins.
+                replay.snapshotSoon();
+            }
             return CompletableFuture.completedFuture(replyTo(transaction, outcomes));
         } catch (RuntimeException e) {
             // Halt, because Ratis would only log the exception and skip this entry.
@@ -350,8 +358,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
                         message(leadership.leads() ? replyOrFailure(ask) : new Reply.Elsewhere()));
             }
             if (ask instanceof Ask.Abilities) {
-                byte[] own =
-                        PeerVersionCodec.toBytes(ClusterVersion.LATEST.level(), Version.CURRENT);
+                byte[] own = PeerVersionCodec.toBytes(versions(), Version.CURRENT);
                 return CompletableFuture.completedFuture(
                         Message.valueOf(UnsafeByteOperations.unsafeWrap(own)));
             }
@@ -360,6 +367,10 @@ public final class CatalogStateMachine extends BaseStateMachine {
             reply = new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
         }
         return CompletableFuture.completedFuture(message(reply));
+    }
+
+    private Answer.Abilities versions() {
+        return Answer.Abilities.of(tables.read(TablesView::version));
     }
 
     private Reply replyOrFailure(Ask ask) {
@@ -373,8 +384,10 @@ public final class CatalogStateMachine extends BaseStateMachine {
     private Reply reply(Ask ask) {
         return switch (ask) {
             case Ask.Locate() -> new Reply.Answered(new Answer.Done());
-            case Ask.Abilities() ->
-                    new Reply.Answered(new Answer.Abilities(ClusterVersion.LATEST.level()));
+            case Ask.Abilities() -> new Reply.Answered(versions());
+            case Ask.Of(Query.Heartbeat h)
+                    when h.report().abilities() < ClusterVersion.MINIMUM.serverLevel() ->
+                    new Reply.Answered(tooOld(h.server()));
             case Ask.Of(Query.ReportSizes sizes) -> new Reply.Answered(leadership.heard(sizes));
             case Ask.Of(Query.ReportPaths paths) -> new Reply.Answered(leadership.heard(paths));
             case Ask.Of(Query.NodeHeartbeat heartbeat) ->
@@ -405,6 +418,19 @@ public final class CatalogStateMachine extends BaseStateMachine {
                 };
             }
         };
+    }
+
+    /** The session of such a server expires. It logs a warning, but would ignore a rejection. */
+    private Answer tooOld(ServerId server) {
+        return new Answer.Heard(
+                true,
+                leadership.group(0).sessionTerm(),
+                List.of(),
+                0,
+                ClusterVersion.tooOld("server '" + server + "'"),
+                List.of(),
+                List.of(),
+                Optional.empty());
     }
 
     /** Answers a query from this peer's tables, without confirming that it leads. */

@@ -39,11 +39,16 @@ final class ReplayBound {
     void applied(int events) {
         uncounted += events - 1;
         if (uncounted >= threshold) {
-            restart();
-            // Use another thread: the request takes a lock that Ratis may hold while it waits for
-            // the current thread.
-            server.ifPresent(running -> Thread.startVirtualThread(() -> requestSnapshot(running)));
+            snapshotSoon();
         }
+    }
+
+    /** Requests a snapshot, without waiting for it. */
+    void snapshotSoon() {
+        restart();
+        // Use another thread: the request takes a lock that Ratis may hold while it waits for the
+        // current thread.
+        server.ifPresent(running -> Thread.startVirtualThread(() -> requestSnapshot(running)));
     }
 
     private static void requestSnapshot(RaftServer server) {

@@ -39,11 +39,11 @@ class LeaderQueriesTest {
     @Test
     void theFeatureLevelIsTheLeaders() {
         assertEquals(
-                new Reply.Answered(new Answer.Abilities(2)),
+                new Reply.Answered(new Answer.Abilities(2, 0)),
                 ask(
                         new Query.ShowFeatureLevel(),
-                        new Answer.Abilities(1),
-                        new Answer.Abilities(2)));
+                        new Answer.Abilities(1, 0),
+                        new Answer.Abilities(2, 0)));
     }
 
     @Test

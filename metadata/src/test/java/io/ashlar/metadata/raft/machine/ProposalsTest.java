@@ -82,7 +82,7 @@ class ProposalsTest {
         Proposals.Proposal first = proposals.begin(plan("first", 2), 0);
         assertFalse(first.late());
         assertTrue(proposals.begin(plan("second", 2), 1).late());
-        assertFalse(proposals.begin(new Event.ClusterFormed(Cluster.ID), 2).late());
+        assertFalse(proposals.begin(new Event.ClusterFormed(Cluster.ID, 0), 2).late());
     }
 
     @Test

@@ -56,6 +56,7 @@ final class RelayedCommands {
                         Command.DrainServer.class,
                         Command.ForceDrainServer.class,
                         Command.DrainDevice.class,
+                        Command.FinalizeUpgrade.class,
                         Command.EnterMaintenance.class,
                         Command.ExitMaintenance.class));
     }

@@ -28,7 +28,7 @@ class VolumeCreationTest {
     private static FaultyClient oldGroup(List<Class<?>> requests) {
         Answer plain = new Answer.Volume(MemoryCluster.takingSnapshots().create("db", 3));
         FaultyClient group = new FaultyClient();
-        group.on(Query.class).answer(_ -> new Answer.Abilities(16));
+        group.on(Query.class).answer(_ -> new Answer.Abilities(16, 0));
         group.on(Command.class).answer(_ -> plain);
         group.on(Object.class).before(request -> requests.add(request.getClass()));
         return group;
@@ -53,7 +53,7 @@ class VolumeCreationTest {
         group.on(Query.class)
                 .answer(query ->
                         query instanceof Query.ShowFeatureLevel
-                                ? new Answer.Abilities(16)
+                                ? new Answer.Abilities(16, 0)
                                 : single);
         group.on(Command.class).answer(command -> fail("submitted " + command));
         VolumeSettingsChange change = new VolumeSettingsChange(group, "db");
