@@ -7,7 +7,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.util.function.Consumer;
 import java.nio.file.Files;
 import io.ashlar.common.error.Reason;
-import io.ashlar.common.rpc.CallFailure;
 
 import io.grpc.Context;
 import io.grpc.HandlerRegistry;
@@ -124,7 +123,7 @@ public final class UnixServer implements AutoCloseable {
                         request,
                         response -> send((ServerCallStreamObserver<byte[]>) answer, response));
             } catch (CallFailure e) {
-                answer.onError(status(e).asRuntimeException());
+                answer.onError(e.status().withDescription(e.getMessage()).asRuntimeException());
                 return;
             } catch (RuntimeException e) {
                 LOG.error("{} failed", name, e);
@@ -144,15 +143,9 @@ public final class UnixServer implements AutoCloseable {
                 LockSupport.parkNanos(READY_POLL_NANOS);
             }
             if (Context.current().isCancelled()) {
-                throw new CallFailure(
-                        io.ashlar.common.rpc.Status.CANCELLED, "the caller has cancelled the call");
+                throw new CallFailure(Status.CANCELLED, "the caller has cancelled the call");
             }
             answer.onNext(response);
-        }
-
-        private static Status status(CallFailure failure) {
-            return Status.fromCodeValue(failure.status().number())
-                    .withDescription(failure.getMessage());
         }
     }
 

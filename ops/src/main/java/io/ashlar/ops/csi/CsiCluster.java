@@ -76,11 +76,6 @@ public final class CsiCluster implements ClusterCalls {
     }
 
     @Override
-    public void awaitServed(String volume, String export) {
-        connector().probe(servers(volume), export);
-    }
-
-    @Override
     public void awaitServed(String volume, String export, String node) {
         // The handshake gives the lease to a server, so choose the one that the node will use.
         connector().probe(addresses(volume, ClientMachine.named(node)), export);

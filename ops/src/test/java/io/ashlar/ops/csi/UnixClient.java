@@ -3,9 +3,8 @@ package io.ashlar.ops.csi;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.ashlar.grpc.PlainBytes;
-import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.grpc.CallFailure;
 
-import io.ashlar.common.rpc.Status;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -73,7 +72,7 @@ public final class UnixClient implements AutoCloseable {
 
     private static CallFailure failure(String method, StatusRuntimeException e) {
         return new CallFailure(
-                Status.of(e.getStatus().getCode().value()),
+                e.getStatus().getCode().toStatus(),
                 Optional.ofNullable(e.getStatus().getDescription()).orElse(method));
     }
 

@@ -6,8 +6,8 @@ import com.google.protobuf.Message;
 import io.ashlar.ops.csi.UnixClient;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

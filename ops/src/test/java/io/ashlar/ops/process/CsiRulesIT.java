@@ -53,13 +53,13 @@ import csi.v1.Csi.GetPluginCapabilitiesResponse;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import csi.v1.Csi.PluginCapability.Service;
 import csi.v1.Csi.Volume;
-import static io.ashlar.common.rpc.Status.ABORTED;
-import static io.ashlar.common.rpc.Status.ALREADY_EXISTS;
-import static io.ashlar.common.rpc.Status.FAILED_PRECONDITION;
-import static io.ashlar.common.rpc.Status.INVALID_ARGUMENT;
-import static io.ashlar.common.rpc.Status.NOT_FOUND;
-import static io.ashlar.common.rpc.Status.OUT_OF_RANGE;
-import static io.ashlar.common.rpc.Status.UNIMPLEMENTED;
+import static io.grpc.Status.ABORTED;
+import static io.grpc.Status.ALREADY_EXISTS;
+import static io.grpc.Status.FAILED_PRECONDITION;
+import static io.grpc.Status.INVALID_ARGUMENT;
+import static io.grpc.Status.NOT_FOUND;
+import static io.grpc.Status.OUT_OF_RANGE;
+import static io.grpc.Status.UNIMPLEMENTED;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -67,8 +67,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -361,7 +361,7 @@ class CsiRulesIT {
             List<String> other = new ArrayList<>();
             for (Wrong wrong : all) {
                 Status status = driver.refused(wrong.method(), wrong.request());
-                if (status != wrong.status()) {
+                if (!status.equals(wrong.status())) {
                     other.add(status + " to " + wrong);
                 }
             }
@@ -1110,7 +1110,7 @@ class CsiRulesIT {
                             "all servers have reported",
                             LIMIT,
                             () -> driver.failure(CREATE, secret),
-                            failure -> failure.status() != Status.UNAVAILABLE);
+                            failure -> !failure.status().equals(Status.UNAVAILABLE));
             assertFailure(FAILED_PRECONDITION, "no server has master key 'first'", next);
         }
     }
@@ -1132,7 +1132,8 @@ class CsiRulesIT {
             return true;
         } catch (CallFailure e) {
             assertTrue(
-                    e.status() == Status.UNAVAILABLE || e.status() == Status.RESOURCE_EXHAUSTED,
+                    e.status().equals(Status.UNAVAILABLE)
+                            || e.status().equals(Status.RESOURCE_EXHAUSTED),
                     e.toString());
             return false;
         }
@@ -1140,7 +1141,8 @@ class CsiRulesIT {
 
     private static void assertFailure(Status status, String part, CallFailure failure) {
         assertTrue(
-                failure.status() == status && String.valueOf(failure.getMessage()).contains(part),
+                failure.status().equals(status)
+                        && String.valueOf(failure.getMessage()).contains(part),
                 failure.status() + " " + failure);
     }
 }

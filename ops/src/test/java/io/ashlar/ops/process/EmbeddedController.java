@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -74,7 +74,7 @@ final class EmbeddedController implements MetadataClient {
         try {
             return Optional.of(driver.methods().call("csi.v1." + method, request.toByteArray()));
         } catch (CallFailure e) {
-            if (e.status() != Status.ABORTED && e.status() != Status.UNAVAILABLE) {
+            if (!e.status().equals(Status.ABORTED) && !e.status().equals(Status.UNAVAILABLE)) {
                 throw e;
             }
             return Optional.empty();
@@ -107,7 +107,7 @@ final class EmbeddedController implements MetadataClient {
                         driver.methods().call("csi.v1." + method, request.toByteArray());
                         return true;
                     } catch (CallFailure e) {
-                        return e.status() != Status.ABORTED;
+                        return !e.status().equals(Status.ABORTED);
                     }
                 },
                 ended -> ended);

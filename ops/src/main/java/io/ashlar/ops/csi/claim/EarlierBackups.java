@@ -2,8 +2,8 @@ package io.ashlar.ops.csi.claim;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.backup.Backup;

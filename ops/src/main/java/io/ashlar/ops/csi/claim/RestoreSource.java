@@ -1,7 +1,7 @@
 package io.ashlar.ops.csi.claim;
 
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.ops.action.backup.ClaimName;
 import io.ashlar.ops.csi.service.Requests;
 import java.util.Optional;

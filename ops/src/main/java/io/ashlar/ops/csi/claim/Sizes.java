@@ -3,8 +3,8 @@ package io.ashlar.ops.csi.claim;
 import csi.v1.Csi.CapacityRange;
 import csi.v1.Csi.VolumeCapability;
 import io.ashlar.common.config.ByteSize;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.ops.action.server.FreeCapacity;
 import java.util.List;
 

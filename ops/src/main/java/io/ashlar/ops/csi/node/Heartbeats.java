@@ -3,7 +3,7 @@ package io.ashlar.ops.csi.node;
 import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.grpc.CallFailure;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.netty.util.NetUtil;

@@ -6,8 +6,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.SnapshotPages;
@@ -78,17 +78,9 @@ public interface ClusterCalls extends MetadataClient {
 
     /**
      * Waits until a server serves this export. By then, every node that may no longer use the
-     * volume is fenced.
+     * volume is fenced. It asks the servers in the order that suits the given node.
      */
-    void awaitServed(String volume, String export);
-
-    /**
-     * Like {@link #awaitServed(String, String)}, but asks the servers in the order that suits this
-     * node.
-     */
-    default void awaitServed(String volume, String export, String node) {
-        awaitServed(volume, export);
-    }
+    void awaitServed(String volume, String export, String node);
 
     /**
      * Waits until the volume's coordinator has learned which nodes the volume is published to, or

@@ -8,9 +8,9 @@ import com.google.protobuf.Message;
 import io.ashlar.grpc.UnixServer;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.grpc.CallFailure;
 
-import io.ashlar.common.rpc.Status;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -94,7 +94,7 @@ public final class Methods implements UnixServer.Service {
             LOG.warn("{}: {}", method, e.getMessage());
             throw new CallFailure(status(e.code()), String.valueOf(e.getMessage()));
         } catch (CallFailure e) {
-            LOG.info("{}: {} {}", method, e.status(), e.getMessage());
+            LOG.info("{}: {} {}", method, e.status().getCode(), e.getMessage());
             throw e;
         } catch (IllegalArgumentException e) {
             throw new CallFailure(Status.INVALID_ARGUMENT, String.valueOf(e.getMessage()));

@@ -2,8 +2,8 @@ package io.ashlar.ops.csi.service;
 
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 

@@ -1,7 +1,7 @@
 package io.ashlar.ops.csi.service;
 
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;

@@ -2,8 +2,8 @@ package io.ashlar.ops.csi.service;
 
 import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
 import csi.v1.Csi.VolumeCapability;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.ashlar.ops.csi.service;
 
 import csi.v1.Csi.Topology;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import tools.jackson.databind.JsonNode;
-import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.grpc.CallFailure;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeLimits;

@@ -14,8 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.replication.GroupRole;

@@ -15,8 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.common.rpc.CallFailure;
-import io.ashlar.common.rpc.Status;
+import io.ashlar.grpc.CallFailure;
+import io.grpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -199,7 +199,7 @@ class VolumesTest {
         }
 
         @Override
-        public void awaitServed(String volume, String export) {}
+        public void awaitServed(String volume, String export, String node) {}
 
         @Override
         public void awaitHeard(String volume) {}

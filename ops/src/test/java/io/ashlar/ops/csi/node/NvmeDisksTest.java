@@ -10,7 +10,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SubsystemNqn;
-import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.grpc.CallFailure;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.action.NvmeHostKeys;
 import io.ashlar.ops.csi.publish.NvmeTarget;

@@ -1,4 +1,6 @@
-package io.ashlar.common.rpc;
+package io.ashlar.grpc;
+
+import io.grpc.Status;
 
 /** A failed gRPC call, with the status and message for the caller. */
 public final class CallFailure extends RuntimeException {
