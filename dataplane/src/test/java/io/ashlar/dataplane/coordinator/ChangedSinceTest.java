@@ -11,7 +11,7 @@ import io.ashlar.dataplane.TestValues;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.metadata.catalog.Applier;
 import io.ashlar.metadata.catalog.NewBeginning;
-import io.ashlar.metadata.codec.RowCodec;
+import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.ExtentRow;
@@ -51,7 +51,10 @@ class ChangedSinceTest {
     }
 
     private ExtentRow row() {
-        return RowCodec.decode(RowCodec.encode(tables.extents().get(EXTENT).orElseThrow()));
+        return RowMessages.fromBytes(
+                "test",
+                ExtentRow.class,
+                RowMessages.toBytes(ExtentRow.class, tables.extents().get(EXTENT).orElseThrow()));
     }
 
     private void put(ExtentRow row) {

@@ -1,5 +1,14 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.event.MemberEvent;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.VolumeState;
+import io.ashlar.metadata.model.MirrorCheck;
+import io.ashlar.common.crypt.MasterId;
+import java.util.function.Function;
+import java.util.Arrays;
 import io.ashlar.metadata.proto.internal.ProblemMessages;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.proto.internal.ReplicationRows;
@@ -7,26 +16,18 @@ import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
-import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
-import io.ashlar.metadata.model.NewsRange;
-import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
-import io.ashlar.metadata.model.Usage;
-import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Requests;
 import io.ashlar.metadata.proto.Rows;
@@ -37,8 +38,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The types that {@link RecordMapper} does not convert by name: their released encoding is
- * irregular, or they are read with every lease and heartbeat. A conversion is linked only when its
+ * The types that {@link RecordMapper} does not convert by name, because their released encoding is
+ * irregular, or because a volume has them for each extent. A conversion is linked only when its
  * type is asked for, which keeps the start of the CLI short.
  */
 final class HandwrittenConversions {
@@ -46,211 +47,168 @@ final class HandwrittenConversions {
     private HandwrittenConversions() {}
 
     static Optional<Conversion> of(Class<?> type) {
-        if (type.isEnum()) {
-            return numberedConstant(type);
-        }
-        return value(type).or(() -> volumeRow(type)).or(() -> otherRow(type));
+        return type.isEnum() ? numberedConstant(type) : row(type).or(() -> message(type));
     }
 
-    private static Optional<Conversion> value(Class<?> type) {
+    private static <V, P> Optional<Conversion> of(
+            Class<V> type, Class<P> wire, Function<V, P> encode, Function<P, V> decode) {
+        return Optional.of(Conversion.of(type, wire, encode, decode));
+    }
+
+    private static Optional<Conversion> row(Class<?> type) {
         if (type == UUID.class) {
-            return Optional.of(
-                    Conversion.of(UUID.class, Rows.Uuid.class, IdCodec::uuid, IdCodec::uuid));
-        }
-        if (type == Problem.class) {
-            return Optional.of(
-                    Conversion.of(
-                            Problem.class,
-                            ProblemMessages.Problem.class,
-                            ReportCodec::encode,
-                            ReportCodec::decode));
+            return of(UUID.class, Rows.Uuid.class, RowCodec::encode, RowCodec::decode);
         }
         if (type == Duration.class) {
-            return Optional.of(
-                    Conversion.of(
-                            Duration.class,
-                            Long.class,
-                            TimeUnit.MILLISECONDS::convert,
-                            Duration::ofMillis));
+            return of(
+                    Duration.class, Long.class, TimeUnit.MILLISECONDS::convert, Duration::ofMillis);
         }
-        if (type == VolumePolicy.class) {
-            return Optional.of(
-                    Conversion.of(
-                            VolumePolicy.class,
-                            Rows.Policy.class,
-                            IdCodec::policy,
-                            IdCodec::policy));
-        }
-        if (type == Publications.class) {
-            return Optional.of(
-                    Conversion.of(
-                            Publications.class,
-                            Rows.Publications.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
-        }
-        if (type == ClusterSettings.class) {
-            return Optional.of(
-                    Conversion.of(
-                            ClusterSettings.class,
-                            Rows.Settings.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
-        }
-        if (type == Command.class) {
-            return Optional.of(
-                    Conversion.of(
-                            Command.class,
-                            Requests.Command.class,
-                            CommandCodec::encode,
-                            CommandCodec::decode));
-        }
-        if (type == Event.class) {
-            return Optional.of(
-                    Conversion.of(
-                            Event.class,
-                            Events.Event.class,
-                            EventCodec::encode,
-                            EventCodec::decode));
-        }
-        if (type == TableRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            TableRow.class,
-                            Rows.TableRow.class,
-                            TableRowCodec::encode,
-                            TableRowCodec::decode));
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<Conversion> volumeRow(Class<?> type) {
-        if (type == VolumeRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            VolumeRow.class,
-                            Rows.VolumeRow.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
+        if (type == MasterId.class) {
+            return of(MasterId.class, String.class, MasterId::toString, MasterId::parse);
         }
         if (type == ExtentRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            ExtentRow.class,
-                            Rows.ExtentRow.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
+            return of(
+                    ExtentRow.class,
+                    Rows.ExtentRow.class,
+                    ExtentCodec::encode,
+                    ExtentCodec::decode);
         }
         if (type == LocationRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            LocationRow.class,
-                            Rows.LocationRow.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
+            return of(
+                    LocationRow.class,
+                    Rows.LocationRow.class,
+                    ExtentCodec::encode,
+                    ExtentCodec::decode);
+        }
+        if (type == ExtentCut.class) {
+            return of(
+                    ExtentCut.class,
+                    Rows.ExtentCut.class,
+                    ExtentCodec::encode,
+                    ExtentCodec::decode);
+        }
+        if (type == ClusterSettings.class) {
+            return of(
+                    ClusterSettings.class, Rows.Settings.class, RowCodec::encode, RowCodec::decode);
+        }
+        if (type == Publications.Publication.class) {
+            return of(
+                    Publications.Publication.class,
+                    Rows.Publication.class,
+                    RowCodec::encode,
+                    RowCodec::decode);
         }
         if (type == SnapshotRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            SnapshotRow.class,
-                            Rows.SnapshotRow.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
+            return of(
+                    SnapshotRow.class, Rows.SnapshotRow.class, RowCodec::encode, RowCodec::decode);
         }
         if (type == ScheduleRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            ScheduleRow.class,
-                            Rows.ScheduleRow.class,
-                            ScheduleCodec::encode,
-                            ScheduleCodec::decode));
-        }
-        if (type == MemberSchedule.class) {
-            return Optional.of(
-                    Conversion.of(
-                            MemberSchedule.class,
-                            ReplicationRows.MemberSchedule.class,
-                            ScheduleCodec::encode,
-                            ScheduleCodec::decode));
+            return of(
+                    ScheduleRow.class,
+                    Rows.ScheduleRow.class,
+                    ScheduleCodec::encode,
+                    ScheduleCodec::decode);
         }
         if (type == JobRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            JobRow.class,
-                            Rows.JobRow.class,
-                            ScheduleCodec::encode,
-                            ScheduleCodec::decode));
+            return of(
+                    JobRow.class, Rows.JobRow.class, ScheduleCodec::encode, ScheduleCodec::decode);
+        }
+        if (type == MemberSchedule.class) {
+            return of(
+                    MemberSchedule.class,
+                    ReplicationRows.MemberSchedule.class,
+                    ScheduleCodec::encode,
+                    ScheduleCodec::decode);
+        }
+        if (type == TableRow.class) {
+            return of(
+                    TableRow.class,
+                    Rows.TableRow.class,
+                    TableRowCodec::encode,
+                    TableRowCodec::decode);
         }
         return Optional.empty();
     }
 
-    private static Optional<Conversion> otherRow(Class<?> type) {
-        if (type == ServerRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            ServerRow.class,
-                            Rows.ServerRow.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
+    private static Optional<Conversion> message(Class<?> type) {
+        if (type == Command.class) {
+            return of(
+                    Command.class,
+                    Requests.Command.class,
+                    CommandCodec::encode,
+                    CommandCodec::decode);
         }
-        if (type == DeviceRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            DeviceRow.class,
-                            Rows.DeviceRow.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
+        if (type == Event.class) {
+            return of(Event.class, Events.Event.class, EventCodec::encode, EventCodec::decode);
         }
-        if (type == ClusterRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            ClusterRow.class,
-                            Rows.ClusterRow.class,
-                            RowCodec::encode,
-                            RowCodec::decode));
+        if (type == Command.MemberChange.class) {
+            return of(
+                    Command.MemberChange.class,
+                    Requests.MemberChange.class,
+                    MemberCodec::encode,
+                    MemberCodec::decode);
         }
-        if (type == Usage.class) {
-            return Optional.of(
-                    Conversion.of(
-                            Usage.class, Rows.UsageRow.class, RowCodec::encode, RowCodec::decode));
+        if (type == MemberEvent.class) {
+            return of(
+                    MemberEvent.class,
+                    Events.MemberEvent.class,
+                    MemberCodec::encode,
+                    MemberCodec::decode);
         }
-        if (type == NewsRow.class) {
-            return Optional.of(
-                    Conversion.of(
-                            NewsRow.class,
-                            Rows.NewsRow.class,
-                            NewsCodec::encode,
-                            NewsCodec::decode));
+        if (type == Query.ListSnapshots.class) {
+            return of(
+                    Query.ListSnapshots.class,
+                    Requests.ListSnapshots.class,
+                    SnapshotCodec::encode,
+                    SnapshotCodec::decode);
         }
-        if (type == NewsRange.class) {
-            return Optional.of(
-                    Conversion.of(
-                            NewsRange.class,
-                            Rows.NewsRange.class,
-                            NewsCodec::encode,
-                            NewsCodec::decode));
+        if (type == Answer.MirrorsOn.class) {
+            return of(
+                    Answer.MirrorsOn.class,
+                    Requests.MirrorsOn.class,
+                    SnapshotCodec::encode,
+                    SnapshotCodec::decode);
+        }
+        if (type == MirrorCheck.class) {
+            return of(
+                    MirrorCheck.class,
+                    Requests.MirrorCheck.class,
+                    ReportCodec::encode,
+                    ReportCodec::decode);
+        }
+        if (type == Problem.class) {
+            return of(
+                    Problem.class,
+                    ProblemMessages.Problem.class,
+                    ReportCodec::encode,
+                    ReportCodec::decode);
         }
         return Optional.empty();
     }
 
     private static Optional<Conversion> numberedConstant(Class<?> type) {
         if (type == ErrorCode.class) {
-            return Optional.of(
-                    Conversion.of(
-                            ErrorCode.class,
-                            Integer.class,
-                            ErrorCode::number,
-                            ErrorCode::ofNumber));
+            return of(ErrorCode.class, Integer.class, ErrorCode::number, ErrorCode::ofNumber);
+        }
+        if (type == VolumeState.class) {
+            return of(
+                    VolumeState.class,
+                    Integer.class,
+                    VolumeState::number,
+                    HandwrittenConversions::state);
         }
         if (type == MirrorMove.Reason.class) {
-            return Optional.of(
-                    Conversion.of(
-                            MirrorMove.Reason.class,
-                            Integer.class,
-                            BalanceCodec::number,
-                            BalanceCodec::reason));
+            // A reason that only a later version knows is treated as an operator's request.
+            List<MirrorMove.Reason> known = List.of(MirrorMove.Reason.values());
+            return of(
+                    MirrorMove.Reason.class,
+                    Integer.class,
+                    known::indexOf,
+                    number ->
+                            number >= 0 && number < known.size()
+                                    ? known.get(number)
+                                    : MirrorMove.Reason.OPERATOR);
         }
-
         if (type == Role.class) {
             return indexed(
                     Role.class,
@@ -283,11 +241,17 @@ final class HandwrittenConversions {
 
     /** A constant's number is its index in the list. */
     private static <E> Optional<Conversion> indexed(Class<E> type, String what, List<E> constants) {
-        return Optional.of(
-                Conversion.of(
-                        type,
-                        Integer.class,
-                        constants::indexOf,
-                        number -> Parsing.constant(constants, number, what)));
+        return of(
+                type,
+                Integer.class,
+                constants::indexOf,
+                number -> Parsing.constant(constants, number, what));
+    }
+
+    private static VolumeState state(int number) {
+        return Arrays.stream(VolumeState.values())
+                .filter(state -> state.number() == number)
+                .findFirst()
+                .orElseThrow(() -> Parsing.unknownKind("state of a volume"));
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -28,7 +29,7 @@ public final class MarkCodec {
         Requests.Marks.Builder marks = Requests.Marks.newBuilder();
         for (LogMark mark : trailer.marks()) {
             marks.addMarksBuilder()
-                    .setCluster(IdCodec.uuid(mark.cluster().value()))
+                    .setCluster(RowCodec.encode(mark.cluster().value()))
                     .setTerm(mark.term())
                     .setIndex(mark.index())
                     .setChecksum(mark.checksum());
@@ -54,7 +55,10 @@ public final class MarkCodec {
 
     private static LogMark mark(Requests.LogMark p) {
         return new LogMark(
-                IdCodec.cluster(p.getCluster()), p.getTerm(), p.getIndex(), p.getChecksum());
+                new ClusterId(RowCodec.decode(p.getCluster())),
+                p.getTerm(),
+                p.getIndex(),
+                p.getChecksum());
     }
 
     /** Returns the bytes to append to a request that only the peer with this Raft id may answer. */

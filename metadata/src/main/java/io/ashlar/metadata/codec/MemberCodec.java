@@ -21,7 +21,7 @@ final class MemberCodec {
         switch (event) {
             case MemberEvent.Activated a ->
                     p.getActivatedBuilder()
-                            .addAllKeep(IdCodec.mirrors(a.keep()))
+                            .addAllKeep(ExtentCodec.mirrors(a.keep()))
                             .setFirstSeq(a.firstSeq())
                             .setLossy(a.lossy());
             case MemberEvent.MemberRemoved r -> p.getRemovedBuilder().setMirror(r.mirror().value());
@@ -42,7 +42,7 @@ final class MemberCodec {
                             extent,
                             epoch,
                             version,
-                            IdCodec.mirrorIds(p.getActivated().getKeepList()),
+                            ExtentCodec.mirrorIds(p.getActivated().getKeepList()),
                             p.getActivated().getFirstSeq(),
                             p.getActivated().getLossy());
             case REMOVED ->
@@ -71,7 +71,7 @@ final class MemberCodec {
         switch (change) {
             case Command.Activate a ->
                     p.getActivateBuilder()
-                            .addAllKeep(IdCodec.mirrors(a.keep()))
+                            .addAllKeep(ExtentCodec.mirrors(a.keep()))
                             .setFirstSeq(a.firstSeq())
                             .setLossy(a.lossy());
             case Command.RemoveMember r -> p.getRemoveBuilder().setMirror(r.mirror().value());
@@ -92,7 +92,7 @@ final class MemberCodec {
                             extent,
                             epoch,
                             version,
-                            IdCodec.mirrorIds(p.getActivate().getKeepList()),
+                            ExtentCodec.mirrorIds(p.getActivate().getKeepList()),
                             p.getActivate().getFirstSeq(),
                             p.getActivate().getLossy());
             case REMOVE ->

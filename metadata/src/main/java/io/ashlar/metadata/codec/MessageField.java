@@ -1,5 +1,6 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.common.value.Records;
 import com.google.protobuf.MessageLite;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -56,7 +57,7 @@ record MessageField(
                 }
             }
         } catch (IllegalAccessException e) {
-            throw Reflection.unchecked(e);
+            throw Records.unchecked(e);
         }
         throw new IllegalStateException(message.getName() + " has no field " + number);
     }

@@ -4,17 +4,12 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.VolumeSelection;
-import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * Encodes and decodes queries and other read-only requests. {@code Kinds} converts them by name, so
- * a new kind needs no code here. The cases below are frequent, or have an irregular encoding.
+ * a new kind needs no code here. The cases below have an irregular encoding.
  */
 public final class QueryCodec {
 
@@ -50,17 +45,12 @@ public final class QueryCodec {
 
     private static void encode(Query query, Requests.Query.Builder p) {
         switch (query) {
-            case Query.ListVolumes q -> p.setListVolumes(encode(q));
             case Query.ShowVolume q ->
                     p.setShowVolume(q.name()).setRetained(q.retained()).setFormer(q.former());
-            case Query.ReadVolume q -> p.setReadVolume(q.volume().value());
             case Query.ReadSnapshot q ->
                     p.setReadVolume(q.volume().value()).setOnlySnapshot(q.snapshot().value());
-            case Query.ListSnapshots q -> p.setListSnapshots(SnapshotCodec.encode(q));
-            case Query.ListSubsystems q -> p.setListSubsystems(q.hostNqn());
             case Query.ListPublished q -> p.setListSubsystems(q.hostNqn()).setNumbered(true);
             case Query.ShowFeatureLevel() -> p.getListAbilitiesBuilder();
-            case Query.ListServers q -> p.getListServersBuilder().setDetails(q.details());
             case Query.ListMirrors q -> {
                 p.setListMirrors(q.server().name()).setIncremental(q.incremental());
                 if (q.snapshotsEnded() >= 0) {
@@ -70,20 +60,12 @@ public final class QueryCodec {
                     p.setMirrorsGone(q.mirrorsGone());
                 }
             }
-            case Query.ShowStatus q -> p.getShowStatusBuilder().setBrief(q.brief());
-            case Query.Heartbeat q -> {
-                p.getHeartbeatBuilder().setServer(q.server().name()).setNonce(q.nonce());
-                if (!q.report().equals(ServerReport.NONE)) {
-                    p.getHeartbeatBuilder().setReport(ReportCodec.encode(q.report()));
-                }
-            }
             default -> KINDS.encode(query, p);
         }
     }
 
     static Ask decode(Requests.Query p) {
         return switch (p.getKindCase()) {
-            case LIST_VOLUMES -> new Ask.Of(decode(p.getListVolumes()));
             case SHOW_VOLUME ->
                     new Ask.Of(
                             new Query.ShowVolume(
@@ -96,13 +78,11 @@ public final class QueryCodec {
                                 : new Query.ReadSnapshot(
                                         volume, new SnapshotId(p.getOnlySnapshot())));
             }
-            case LIST_SNAPSHOTS -> new Ask.Of(SnapshotCodec.decode(p.getListSnapshots()));
             case LIST_SUBSYSTEMS ->
                     new Ask.Of(
                             p.getNumbered()
                                     ? new Query.ListPublished(p.getListSubsystems())
                                     : new Query.ListSubsystems(p.getListSubsystems()));
-            case LIST_SERVERS -> new Ask.Of(new Query.ListServers(p.getListServers().getDetails()));
             case LIST_MIRRORS ->
                     new Ask.Of(
                             new Query.ListMirrors(
@@ -110,46 +90,11 @@ public final class QueryCodec {
                                     p.hasSnapshotsEnded() ? p.getSnapshotsEnded() : -1,
                                     p.hasMirrorsGone() ? p.getMirrorsGone() : -1,
                                     p.getIncremental()));
-            case SHOW_STATUS -> new Ask.Of(new Query.ShowStatus(p.getShowStatus().getBrief()));
-            case HEARTBEAT ->
-                    new Ask.Of(
-                            new Query.Heartbeat(
-                                    new ServerId(p.getHeartbeat().getServer()),
-                                    p.getHeartbeat().getNonce(),
-                                    ReportCodec.decode(p.getHeartbeat().getReport())));
             case DECIDE -> new Ask.Decide(CommandCodec.decode(p.getDecide()));
             case LOCATE -> new Ask.Locate();
             case LIST_ABILITIES -> new Ask.Abilities();
             case KIND_NOT_SET -> throw Parsing.unknownKind("query");
             default -> new Ask.Of(KINDS.decode(p.getKindCase(), p));
         };
-    }
-
-    private static Requests.ListVolumes encode(Query.ListVolumes q) {
-        VolumeSelection wanted = q.selection();
-        return Requests.ListVolumes.newBuilder()
-                .setHealth(q.health())
-                .setRetained(q.retained())
-                .setPrefix(wanted.prefix())
-                .setAfter(wanted.after())
-                .setMost(wanted.most())
-                .setState(wanted.state().map(VolumeState::number).orElse(0))
-                .build();
-    }
-
-    private static Query.ListVolumes decode(Requests.ListVolumes p) {
-        Optional<VolumeState> state =
-                p.getState() == 0 ? Optional.empty() : Optional.of(state(p.getState()));
-        return new Query.ListVolumes(
-                p.getHealth(),
-                new VolumeSelection(p.getPrefix(), state, p.getAfter(), p.getMost()),
-                p.getRetained());
-    }
-
-    private static VolumeState state(int number) {
-        return Arrays.stream(VolumeState.values())
-                .filter(state -> state.number() == number)
-                .findFirst()
-                .orElseThrow(() -> Parsing.unknownKind("state of a volume"));
     }
 }

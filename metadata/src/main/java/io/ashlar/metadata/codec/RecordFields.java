@@ -1,11 +1,10 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.common.value.Records;
 import com.google.protobuf.MessageLite;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -27,10 +26,11 @@ import java.util.function.UnaryOperator;
  *   <li>An empty {@code Optional} is a field that is not set, or that has its default value.
  *   <li>A {@code List} or {@code Set} is a repeated field.
  *   <li>A {@code Map} is a repeated message with the key in field 1 and the value in field 2,
- *       sorted by key.
+ *       sorted by key. A map of rows by their first component is the list of these rows.
  *   <li>A {@code Duration} is a number whose field name ends in {@code _millis}.
  *   <li>A record with several components, and no message field of its own, has them among the
  *       fields of the enclosing message.
+ *   <li>{@link IrregularFields} has the exceptions.
  * </ul>
  */
 final class RecordFields {
@@ -39,21 +39,20 @@ final class RecordFields {
     private record Slot(
             BiConsumer<Object, MessageLite.Builder> write, Function<MessageLite, Object> read) {}
 
-    private final Constructor<?> constructor;
-    private final List<Method> accessors = new ArrayList<>();
+    private final Records records;
     private final List<Slot> slots = new ArrayList<>();
 
     RecordFields(Class<?> type, Class<?> message) {
-        constructor = Reflection.canonicalConstructor(type);
-        for (RecordComponent component : type.getRecordComponents()) {
-            accessors.add(component.getAccessor());
+        records = Records.of(type);
+        for (RecordComponent component : records.components()) {
             slots.add(slot(component, message));
         }
     }
 
     void write(Object value, MessageLite.Builder builder) {
-        for (int i = 0; i < slots.size(); i++) {
-            slots.get(i).write().accept(Reflection.call(accessors.get(i), value), builder);
+        Object[] values = records.values(value);
+        for (int i = 0; i < values.length; i++) {
+            slots.get(i).write().accept(values[i], builder);
         }
     }
 
@@ -62,20 +61,25 @@ final class RecordFields {
         for (int i = 0; i < values.length; i++) {
             values[i] = slots.get(i).read().apply(message);
         }
-        return Reflection.create(constructor, values);
+        return records.create(values);
     }
 
     static Optional<MessageField> field(RecordComponent component, Class<?> message) {
-        String unit = component.getType() == Duration.class ? "Millis" : "";
-        return MessageField.find(message, Reflection.capitalized(component.getName()) + unit);
+        return MessageField.find(message, IrregularFields.name(component));
     }
 
     private static Slot slot(RecordComponent component, Class<?> message) {
+        Optional<Object> unsent = IrregularFields.unsent(component);
+        if (unsent.isPresent()) {
+            return new Slot((_, _) -> {}, _ -> unsent.get());
+        }
         Class<?> type = component.getType();
         Optional<MessageField> found = field(component, message);
         if (type.isRecord()
                 && type.getRecordComponents().length > 1
-                && found.filter(MessageField::isMessage).isEmpty()) {
+                && found.filter(field ->
+                                field.isMessage() || HandwrittenConversions.of(type).isPresent())
+                        .isEmpty()) {
             RecordFields inlined = new RecordFields(type, message);
             return new Slot(inlined::write, inlined::read);
         }
@@ -86,14 +90,25 @@ final class RecordFields {
                                 new IllegalStateException(
                                         message.getName() + " has no field for " + component));
         if (type == Map.class) {
-            return map(field, argument(component, 0), argument(component, 1));
+            Class<?> values = argument(component, 1);
+            return field.type().getSimpleName().equals(values.getSimpleName())
+                    ? rows(field, values)
+                    : map(field, argument(component, 0), values);
         }
         if (repeated) {
             return collection(field, argument(component, 0), type == Set.class);
         }
-        return type == Optional.class
-                ? optional(field, argument(component, 0))
-                : single(field, type);
+        if (type == Optional.class) {
+            return optional(field, argument(component, 0));
+        }
+        Slot slot =
+                single(
+                        field,
+                        IrregularFields.conversion(component)
+                                .orElseGet(() -> RecordMapper.conversion(type, field.type())));
+        return IrregularFields.omitted(component, message)
+                .map(value -> omitting(value, field, slot))
+                .orElse(slot);
     }
 
     private static Class<?> argument(RecordComponent component, int index) {
@@ -102,10 +117,23 @@ final class RecordFields {
     }
 
     private static Slot single(MessageField field, Class<?> type) {
-        Conversion conversion = RecordMapper.conversion(type, field.type());
+        return single(field, RecordMapper.conversion(type, field.type()));
+    }
+
+    private static Slot single(MessageField field, Conversion conversion) {
         return new Slot(
                 (value, builder) -> field.set(builder, conversion.encode(value)),
                 p -> conversion.decode(field.get(p)));
+    }
+
+    private static Slot omitting(Object omitted, MessageField field, Slot slot) {
+        return new Slot(
+                (value, builder) -> {
+                    if (!value.equals(omitted)) {
+                        slot.write().accept(value, builder);
+                    }
+                },
+                p -> field.isSet(p) ? slot.read().apply(p) : omitted);
     }
 
     private static Slot optional(MessageField field, Class<?> type) {
@@ -128,9 +156,24 @@ final class RecordFields {
     }
 
     private static List<Object> each(Object values, UnaryOperator<Object> convert) {
-        List<Object> converted = new ArrayList<>((Collection<?>) values);
-        converted.replaceAll(convert);
-        return Collections.unmodifiableList(converted);
+        Object[] converted = ((Collection<?>) values).toArray();
+        for (int i = 0; i < converted.length; i++) {
+            converted[i] = convert.apply(converted[i]);
+        }
+        return List.of(converted);
+    }
+
+    private static Slot rows(MessageField field, Class<?> type) {
+        Slot list = collection(field, type, false);
+        Method key = type.getRecordComponents()[0].getAccessor();
+        return new Slot(
+                (map, builder) ->
+                        list.write().accept(new TreeMap<>((Map<?, ?>) map).values(), builder),
+                p ->
+                        index(
+                                (List<?>) list.read().apply(p),
+                                row -> Reflection.call(key, row),
+                                row -> row));
     }
 
     private static Slot map(MessageField field, Class<?> keyType, Class<?> valueType) {
@@ -149,14 +192,18 @@ final class RecordFields {
                     }
                     field.set(builder, entries);
                 },
-                p -> readMap((List<?>) field.get(p), key, value));
+                p ->
+                        index(
+                                (List<?>) field.get(p),
+                                entry -> key.read().apply((MessageLite) entry),
+                                entry -> value.read().apply((MessageLite) entry)));
     }
 
-    private static Map<Object, Object> readMap(List<?> entries, Slot key, Slot value) {
+    private static Map<Object, Object> index(
+            List<?> entries, UnaryOperator<Object> key, UnaryOperator<Object> value) {
         Map<Object, Object> map = new HashMap<>();
-        for (Object element : entries) {
-            MessageLite entry = (MessageLite) element;
-            if (map.put(key.read().apply(entry), value.read().apply(entry)) != null) {
+        for (Object entry : entries) {
+            if (map.put(key.apply(entry), value.apply(entry)) != null) {
                 throw new IllegalArgumentException("a key appears twice");
             }
         }

@@ -1,12 +1,11 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.common.value.Records;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.lang.invoke.MethodType;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.HashMap;
 import java.util.List;
@@ -45,11 +44,11 @@ final class RecordMapper {
 
     private RecordMapper() {}
 
-    static <P extends MessageLite> P encode(Record value, Class<P> message) {
+    static <P extends MessageLite> P encode(Object value, Class<P> message) {
         return message.cast(cached(value.getClass(), message).encode(value));
     }
 
-    static <V extends Record> V decode(MessageLite p, Class<V> type) {
+    static <V> V decode(MessageLite p, Class<V> type) {
         return type.cast(cached(type, p.getClass()).decode(p));
     }
 
@@ -119,16 +118,16 @@ final class RecordMapper {
     }
 
     private static Conversion wrapper(Class<?> type, Class<?> wire) {
-        Method accessor = type.getRecordComponents()[0].getAccessor();
-        Conversion inner = conversion(accessor.getReturnType(), wire);
-        Constructor<?> constructor = Reflection.canonicalConstructor(type);
+        Records records = Records.of(type);
+        Conversion inner = conversion(records.components().getFirst().getType(), wire);
         return new Conversion(
                 wire,
-                value -> inner.encode(Reflection.call(accessor, value)),
-                p -> Reflection.create(constructor, inner.decode(p)));
+                value -> inner.encode(records.values(value)[0]),
+                p -> records.create(inner.decode(p)));
     }
 
-    private static Conversion message(Class<?> type, Class<?> wire) {
+    /** Converts a record by name, even if it has a handwritten conversion. */
+    static Conversion message(Class<?> type, Class<?> wire) {
         RecordFields fields = new RecordFields(type, wire);
         MessageLite empty = MessageField.empty(wire);
         return new Conversion(

@@ -1,9 +1,7 @@
 package io.ashlar.metadata.codec;
 
-import java.lang.reflect.Constructor;
+import io.ashlar.common.value.Records;
 import java.lang.reflect.Method;
-import java.lang.reflect.RecordComponent;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,36 +38,8 @@ final class Reflection {
         try {
             return method.invoke(target, arguments);
         } catch (ReflectiveOperationException e) {
-            throw unchecked(e);
+            throw Records.unchecked(e);
         }
-    }
-
-    static Object create(Constructor<?> constructor, Object... arguments) {
-        try {
-            return constructor.newInstance(arguments);
-        } catch (ReflectiveOperationException e) {
-            throw unchecked(e);
-        }
-    }
-
-    static Constructor<?> canonicalConstructor(Class<?> record) {
-        RecordComponent[] components = record.getRecordComponents();
-        Class<?>[] types = new Class<?>[components.length];
-        Arrays.setAll(types, i -> components[i].getType());
-        try {
-            return record.getDeclaredConstructor(types);
-        } catch (NoSuchMethodException e) {
-            throw unchecked(e);
-        }
-    }
-
-    static RuntimeException unchecked(ReflectiveOperationException e) {
-        if (e.getCause() instanceof Error error) {
-            throw error;
-        }
-        return e.getCause() instanceof RuntimeException cause
-                ? cause
-                : new IllegalStateException(e);
     }
 
     /** Turns {@code HOLD_SNAPSHOT} into {@code HoldSnapshot}. */

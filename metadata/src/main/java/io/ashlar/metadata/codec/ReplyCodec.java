@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 /** Encodes and decodes the replies of metadata peers. */
 public final class ReplyCodec {
 
+    private static final Kinds<Answer> ANSWERS = new Kinds<>(Answer.class, Requests.Answer.class);
+
     private ReplyCodec() {}
 
     /** Encodes a reply. */
@@ -17,7 +19,7 @@ public final class ReplyCodec {
     static Requests.Reply encode(Reply reply) {
         Requests.Reply.Builder p = Requests.Reply.newBuilder();
         switch (reply) {
-            case Reply.Answered(Answer answer) -> p.setAnswer(AnswerCodec.encode(answer));
+            case Reply.Answered(Answer answer) -> ANSWERS.encode(answer, p.getAnswerBuilder());
             case Reply.Stale() -> p.getStaleBuilder();
             case Reply.Elsewhere() -> p.getElsewhereBuilder();
             case Reply.Unchanged() -> p.getUnchangedBuilder();
@@ -37,11 +39,18 @@ public final class ReplyCodec {
 
     static Reply decode(Requests.Reply p) {
         return switch (p.getKindCase()) {
-            case ANSWER -> new Reply.Answered(AnswerCodec.decode(p.getAnswer()));
+            case ANSWER -> new Reply.Answered(decode(p.getAnswer()));
             case STALE -> new Reply.Stale();
             case ELSEWHERE -> new Reply.Elsewhere();
             case UNCHANGED -> new Reply.Unchanged();
             case KIND_NOT_SET -> throw Parsing.unknownKind("reply");
         };
+    }
+
+    private static Answer decode(Requests.Answer p) {
+        if (p.getKindCase() == Requests.Answer.KindCase.KIND_NOT_SET) {
+            throw Parsing.unknownKind("answer");
+        }
+        return ANSWERS.decode(p.getKindCase(), p);
     }
 }

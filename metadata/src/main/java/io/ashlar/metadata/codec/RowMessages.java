@@ -1,5 +1,6 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.metadata.model.Usage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -57,8 +58,9 @@ public final class RowMessages {
     }
 
     private static Class<?> message(Class<?> type) {
+        String name = type == Usage.class ? "UsageRow" : type.getSimpleName();
         return FILES.stream()
-                .flatMap(file -> Reflection.nested(file, type.getSimpleName()).stream())
+                .flatMap(file -> Reflection.nested(file, name).stream())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no message for " + type.getName()));
     }

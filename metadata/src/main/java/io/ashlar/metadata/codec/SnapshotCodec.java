@@ -1,5 +1,6 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.metadata.proto.Rows;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -30,7 +31,7 @@ final class SnapshotCodec {
         return p.build();
     }
 
-    static Query decode(Requests.ListSnapshots p) {
+    static Query.ListSnapshots decode(Requests.ListSnapshots p) {
         Optional<SnapshotKey> after =
                 p.getAfterSnapshot() == 0
                         ? Optional.empty()
@@ -44,11 +45,11 @@ final class SnapshotCodec {
     static Requests.MirrorsOn encode(Answer.MirrorsOn a) {
         Requests.MirrorsOn.Builder p =
                 Requests.MirrorsOn.newBuilder()
-                        .addAllMirrors(IdCodec.mirrors(a.mirrors()))
+                        .addAllMirrors(ExtentCodec.mirrors(a.mirrors()))
                         .setNextMirrorId(a.knownMirrors().below())
-                        .addAllSparedMirrors(RowCodec.encode(a.knownMirrors().but()))
+                        .addAllSparedMirrors(encodeRanges(a.knownMirrors().but()))
                         .setNextSnapshotId(a.knownSnapshots().below())
-                        .addAllSparedSnapshots(RowCodec.encode(a.knownSnapshots().but()))
+                        .addAllSparedSnapshots(encodeRanges(a.knownSnapshots().but()))
                         .setSnapshotsEnded(a.snapshotsEnded())
                         .setMirrorsGone(a.mirrorsGone());
         return p.addAllSnapshots(encode(a.snapshots())).addAllEnded(encode(a.ended())).build();
@@ -69,12 +70,12 @@ final class SnapshotCodec {
                 .build();
     }
 
-    static Answer decode(Requests.MirrorsOn p) {
+    static Answer.MirrorsOn decode(Requests.MirrorsOn p) {
         return new Answer.MirrorsOn(
-                IdCodec.mirrorIds(p.getMirrorsList()),
-                new KnownIds(p.getNextMirrorId(), RowCodec.ranges(p.getSparedMirrorsList())),
+                ExtentCodec.mirrorIds(p.getMirrorsList()),
+                new KnownIds(p.getNextMirrorId(), ranges(p.getSparedMirrorsList())),
                 decode(p.getSnapshotsList()),
-                new KnownIds(p.getNextSnapshotId(), RowCodec.ranges(p.getSparedSnapshotsList())),
+                new KnownIds(p.getNextSnapshotId(), ranges(p.getSparedSnapshotsList())),
                 p.getSnapshotsEnded(),
                 p.getMirrorsGone(),
                 decode(p.getEndedList()));
@@ -89,5 +90,15 @@ final class SnapshotCodec {
                                         of.getSnapshotsList().stream()
                                                 .map(SnapshotId::new)
                                                 .collect(Collectors.toSet())));
+    }
+
+    private static List<Rows.IdRange> encodeRanges(List<KnownIds.Range> ranges) {
+        return ranges.stream()
+                .map(range -> RecordMapper.encode(range, Rows.IdRange.class))
+                .toList();
+    }
+
+    private static List<KnownIds.Range> ranges(List<Rows.IdRange> ranges) {
+        return ranges.stream().map(p -> RecordMapper.decode(p, KnownIds.Range.class)).toList();
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.proto.Rows;
 
@@ -14,11 +13,7 @@ public final class TableRowCodec {
     /** Converts to protobuf. */
     public static Rows.TableRow encode(TableRow row) {
         Rows.TableRow.Builder p = Rows.TableRow.newBuilder();
-        if (row instanceof TableRow.Request(var id, var made)) {
-            p.getRequestBuilder().setId(IdCodec.uuid(id)).setMade(made.value());
-        } else {
-            KINDS.encode(row, p);
-        }
+        KINDS.encode(row, p);
         return p.build();
     }
 
@@ -31,10 +26,6 @@ public final class TableRowCodec {
      */
     public static TableRow decode(Rows.TableRow p) {
         return switch (p.getKindCase()) {
-            case REQUEST ->
-                    new TableRow.Request(
-                            IdCodec.uuid(p.getRequest().getId()),
-                            new VolumeId(p.getRequest().getMade()));
             case KIND_NOT_SET -> throw Parsing.unknownKind("row");
             default -> KINDS.decode(p.getKindCase(), p);
         };

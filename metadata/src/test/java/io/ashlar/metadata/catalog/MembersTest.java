@@ -19,7 +19,7 @@ import io.ashlar.metadata.api.Command.AddMember;
 import io.ashlar.metadata.api.Command.MemberChange;
 import io.ashlar.metadata.api.Command.RecordLossTold;
 import io.ashlar.metadata.api.Command.RemoveMember;
-import io.ashlar.metadata.codec.RowCodec;
+import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import java.util.ArrayList;
@@ -82,7 +82,10 @@ class MembersTest extends CatalogFixture {
 
         ExtentRow one = applied(new RecordLossTold(EXTENT, 1, 2, 1, 1));
         assertEquals(List.of(false, true), List.of(one.lossUntoldTo(1), one.lossUntoldTo(2)));
-        assertEquals(one, RowCodec.decode(RowCodec.encode(one)));
+        assertEquals(
+                one,
+                RowMessages.fromBytes(
+                        "test", ExtentRow.class, RowMessages.toBytes(ExtentRow.class, one)));
 
         forceLease(VOLUME, 2);
         assertEquals(

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.proto.Rows;
 import java.util.Map;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.NEW_LEADER;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
@@ -27,7 +29,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.codec.RowCodec;
+import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
@@ -279,8 +281,11 @@ class NvmeTest extends CatalogFixture {
         VolumeRow row = volumeAfter(publish("db", HOST));
 
         assertEquals(List.of(), names(HOST));
-        assertFalse(Nqn.isValid(RowCodec.encode(row).getPublications().getRows(0).getNode()));
-        assertEquals(row, RowCodec.decode(RowCodec.encode(row)));
+        assertFalse(Nqn.isValid(storedNode(row)));
+        assertEquals(
+                row,
+                RowMessages.fromBytes(
+                        "test", VolumeRow.class, RowMessages.toBytes(VolumeRow.class, row)));
         assertEquals(9, new Event.VolumePublished(db, row.publications()).level());
     }
 
@@ -335,8 +340,7 @@ class NvmeTest extends CatalogFixture {
         Publications ofSnapshot = view.snapshots().getFirst().publications();
         assertEquals(List.of(), names(HOST));
         assertEquals(
-                "nqn.2014-08.org.nvmexpress:uuid:1 (authenticated)",
-                RowCodec.encode(view.volume()).getPublications().getRows(0).getNode());
+                "nqn.2014-08.org.nvmexpress:uuid:1 (authenticated)", storedNode(view.volume()));
         assertEquals(11, new Event.VolumePublished(db, ofVolume).level());
         assertEquals(11, new Event.SnapshotPublished(db, snapshot, ofSnapshot).level());
         assertEquals(List.of(true, true), requirements(imported()));
@@ -482,5 +486,13 @@ class NvmeTest extends CatalogFixture {
                         ? new TableRow.Server(server.withNvme(port))
                         : row);
         assertFails(ErrorCode.INVALID, () -> importRows(rows));
+    }
+
+    private static String storedNode(VolumeRow row) {
+        byte[] stored = RowMessages.toBytes(VolumeRow.class, row);
+        return assertDoesNotThrow(() -> Rows.VolumeRow.parseFrom(stored))
+                .getPublications()
+                .getRows(0)
+                .getNode();
     }
 }

@@ -36,8 +36,13 @@ class PlacementFieldsTest {
         VolumePolicy policy =
                 new VolumePolicy(3, 1).withDeviceClass(HDD).withStrictZones(true).withMinCopies(2);
         String golden = "080310013a0368646440014802";
-        assertEquals(golden, HEX.formatHex(IdCodec.policy(policy).toByteArray()));
-        assertEquals(policy, IdCodec.policy(Rows.Policy.parseFrom(HEX.parseHex(golden))));
+        assertEquals(
+                golden,
+                HEX.formatHex(RecordMapper.encode(policy, Rows.Policy.class).toByteArray()));
+        assertEquals(
+                policy,
+                RecordMapper.decode(
+                        Rows.Policy.parseFrom(HEX.parseHex(golden)), VolumePolicy.class));
     }
 
     @Test
@@ -53,8 +58,13 @@ class PlacementFieldsTest {
                         .assigned(HDD.orElseThrow(), DeviceClass.Source.CONFIGURATION)
                         .withDraining(true);
         String golden = DEVICE_ID + "12087365727665722d311a012f200928013a0368646440014a03686464";
-        assertEquals(golden, HEX.formatHex(RowCodec.encode(row).toByteArray()));
-        assertEquals(row, RowCodec.decode(Rows.DeviceRow.parseFrom(HEX.parseHex(golden))));
+        assertEquals(
+                golden,
+                HEX.formatHex(RecordMapper.encode(row, Rows.DeviceRow.class).toByteArray()));
+        assertEquals(
+                row,
+                RecordMapper.decode(
+                        Rows.DeviceRow.parseFrom(HEX.parseHex(golden)), DeviceRow.class));
     }
 
     @Test
@@ -91,15 +101,27 @@ class PlacementFieldsTest {
                         + "1801"
                         + "a20b08"
                         + "08081009180a2001";
-        assertEquals(golden, HEX.formatHex(ReportCodec.encode(report).toByteArray()));
         assertEquals(
-                report, ReportCodec.decode(Requests.ServerReport.parseFrom(HEX.parseHex(golden))));
+                golden,
+                HEX.formatHex(
+                        RecordMapper.encode(report, Requests.ServerReport.class).toByteArray()));
+        assertEquals(
+                report,
+                RecordMapper.decode(
+                        Requests.ServerReport.parseFrom(HEX.parseHex(golden)), ServerReport.class));
     }
 
     @Test
     void anOpenNvmeTargetKeepsItsBytes() {
         ServerReport report = ServerReport.NONE.withLoad(ServerLoad.NONE.withNvmeOpen(true));
-        assertEquals("2203c03601", HEX.formatHex(ReportCodec.encode(report).toByteArray()));
-        assertEquals(report, ReportCodec.decode(ReportCodec.encode(report)));
+        assertEquals(
+                "2203c03601",
+                HEX.formatHex(
+                        RecordMapper.encode(report, Requests.ServerReport.class).toByteArray()));
+        assertEquals(
+                report,
+                RecordMapper.decode(
+                        RecordMapper.encode(report, Requests.ServerReport.class),
+                        ServerReport.class));
     }
 }

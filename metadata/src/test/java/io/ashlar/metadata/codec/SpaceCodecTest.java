@@ -36,9 +36,14 @@ class SpaceCodecTest {
         ServerReport report = ServerReport.NONE.withLoad(ServerLoad.NONE.withDemand(demand));
         String golden = "2213b20e10" + "0a080801120202031801" + "120408041001";
 
-        assertEquals(golden, HEX.formatHex(ReportCodec.encode(report).toByteArray()));
         assertEquals(
-                report, ReportCodec.decode(Requests.ServerReport.parseFrom(HEX.parseHex(golden))));
+                golden,
+                HEX.formatHex(
+                        RecordMapper.encode(report, Requests.ServerReport.class).toByteArray()));
+        assertEquals(
+                report,
+                RecordMapper.decode(
+                        Requests.ServerReport.parseFrom(HEX.parseHex(golden)), ServerReport.class));
     }
 
     @Test
@@ -77,9 +82,14 @@ class SpaceCodecTest {
                         ServerLoad.NONE.withGrowth(
                                 List.of(new DeviceGrowth(new DeviceId(new UUID(1, 2)), 5))));
         String golden = "2219920316" + "0a12090100000000000000110200000000000000" + "1005";
-        assertEquals(golden, HEX.formatHex(ReportCodec.encode(report).toByteArray()));
         assertEquals(
-                report, ReportCodec.decode(Requests.ServerReport.parseFrom(HEX.parseHex(golden))));
+                golden,
+                HEX.formatHex(
+                        RecordMapper.encode(report, Requests.ServerReport.class).toByteArray()));
+        assertEquals(
+                report,
+                RecordMapper.decode(
+                        Requests.ServerReport.parseFrom(HEX.parseHex(golden)), ServerReport.class));
     }
 
     @Test
@@ -101,8 +111,13 @@ class SpaceCodecTest {
         ServerReport report = ServerReport.NONE.withLoad(ServerLoad.NONE.withDemand(demand));
         String golden = "2217b20e14" + "1a12090100000000000000110200000000000000";
 
-        assertEquals(golden, HEX.formatHex(ReportCodec.encode(report).toByteArray()));
         assertEquals(
-                report, ReportCodec.decode(Requests.ServerReport.parseFrom(HEX.parseHex(golden))));
+                golden,
+                HEX.formatHex(
+                        RecordMapper.encode(report, Requests.ServerReport.class).toByteArray()));
+        assertEquals(
+                report,
+                RecordMapper.decode(
+                        Requests.ServerReport.parseFrom(HEX.parseHex(golden)), ServerReport.class));
     }
 }
