@@ -79,8 +79,7 @@ final class ClonesTest {
                 cluster.snapshot("test", "tuesday");
                 clone(cluster, "test", "tuesday", "second");
                 VolumeId db = cluster.row("db").id();
-                cluster.done(
-                        new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+                cluster.done(new Command.DeleteVolume("db", true, true).permanently());
                 flatten(cluster, "test");
                 assertArrayEquals(
                         expected, cluster.read("server-1", "second", SIZE), "while it copies");
@@ -90,9 +89,7 @@ final class ClonesTest {
                         Answer.Volume.class,
                         cluster.client().ask(new Query.ReadVolume(db)),
                         "for 'tuesday'");
-                cluster.done(
-                        new Command.DeletePermanently(
-                                new Command.DeleteVolume("second", true, true)));
+                cluster.done(new Command.DeleteVolume("second", true, true).permanently());
                 cluster.client().submit(new Command.DeleteSnapshot("test", "tuesday"));
                 assertInstanceOf(
                         Answer.Rejected.class, cluster.client().ask(new Query.ReadVolume(db)));
@@ -130,7 +127,7 @@ final class ClonesTest {
             clones.forEach(name -> clone(cluster, "db", "monday", name));
             VolumeId db = cluster.row("db").id();
 
-            cluster.done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+            cluster.done(new Command.DeleteVolume("db", true, true).permanently());
 
             Await.until(
                     "the deleted volume is trimmed",
@@ -149,10 +146,8 @@ final class ClonesTest {
                     "one version is left", 120, () -> usedBytes(cluster) < allMirrors * 11 / 10);
             clones.forEach(name -> assertTrue(cluster.row(name).origin().isPresent()));
 
-            cluster.client()
-                    .submit(new Command.DeletePermanently(new Command.DeleteVolume("a", true)));
-            cluster.client()
-                    .submit(new Command.DeletePermanently(new Command.DeleteVolume("b", true)));
+            cluster.client().submit(new Command.DeleteVolume("a", true).permanently());
+            cluster.client().submit(new Command.DeleteVolume("b", true).permanently());
             Await.until(
                     "the last clone releases the volume",
                     120,

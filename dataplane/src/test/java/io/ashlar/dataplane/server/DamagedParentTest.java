@@ -68,8 +68,7 @@ final class DamagedParentTest {
         for (String name : List.of("one", "two")) {
             cluster.cloneSnapshot("base", "v1", name, new VolumePolicy(2, 1));
         }
-        Command delete =
-                new Command.DeletePermanently(new Command.DeleteVolume("base", true, true));
+        Command delete = new Command.DeleteVolume("base", true, true).permanently();
         VolumeId base = cluster.row("base").id();
         cluster.done(delete);
         // A server that stops during the trim needs a resync, which would replace the damaged

@@ -57,10 +57,7 @@ final class DeletedVolumesTest {
     }
 
     private static boolean delete(TestCluster cluster, String volume, boolean force) {
-        return cluster.client()
-                        .submit(
-                                new Command.DeletePermanently(
-                                        new Command.DeleteVolume(volume, force)))
+        return cluster.client().submit(new Command.DeleteVolume(volume, force).permanently())
                 instanceof Answer.Done;
     }
 

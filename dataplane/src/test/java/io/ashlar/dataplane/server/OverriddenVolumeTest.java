@@ -100,6 +100,12 @@ class OverriddenVolumeTest {
         return cluster.client()
                 .submit(
                         new Command.OverrideInSync(
-                                row.id(), row.setVersion(), chosen, "ann", "burnt", 0));
+                                row.id(),
+                                row.setVersion(),
+                                chosen,
+                                "ann",
+                                "burnt",
+                                0,
+                                Command.OverrideInSync.Loss.FLUSHED_WRITES));
     }
 }

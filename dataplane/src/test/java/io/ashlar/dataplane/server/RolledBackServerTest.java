@@ -109,7 +109,13 @@ final class RolledBackServerTest {
 
         cluster.done(
                 new Command.OverrideInSync(
-                        extent().id(), extent().setVersion(), mirror, "root", "restored", 1));
+                        extent().id(),
+                        extent().setVersion(),
+                        mirror,
+                        "root",
+                        "restored",
+                        1,
+                        Command.OverrideInSync.Loss.FLUSHED_WRITES));
         assertArrayEquals(block(1), read(server));
         assertEquals(1, extent().lossyActivations());
     }

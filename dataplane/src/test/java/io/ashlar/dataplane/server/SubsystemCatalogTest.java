@@ -91,6 +91,7 @@ class SubsystemCatalogTest {
                         0,
                         new VolumePolicy(3, 1),
                         blockBytes,
+                        Map.of(),
                         Map.of());
         VolumeId id = ((Answer.Volume) cluster.accepted(create)).view().volume().id();
         ClusterId own =
@@ -270,7 +271,7 @@ class SubsystemCatalogTest {
                         new ClusterId(new UUID(1, 1)), subsystem.volume(), Optional.empty());
         assertEquals(ErrorCode.NOT_FOUND, failure(() -> attach(foreign, HOST)));
 
-        cluster.accepted(new Command.DeletePermanently(new Command.DeleteVolume("reused", true)));
+        cluster.accepted(new Command.DeleteVolume("reused", true).permanently());
         create("reused", 512);
         publish("reused", HOST, false);
 
@@ -313,13 +314,15 @@ class SubsystemCatalogTest {
             assertFalse(before.requiresAuthentication());
             CompletableFuture<Boolean> lost = lost(before.volume());
 
-            cluster.accepted(new Command.PublishToHost(name, HOST, false, true, true));
+            cluster.accepted(
+                    new Command.PublishVolume(name, HOST, false, true, Optional.of(true), false));
 
             assertTrue(lost.orTimeout(60, TimeUnit.SECONDS).join());
             Namespace after = attach(subsystem, HOST);
             assertTrue(after.requiresAuthentication());
 
-            cluster.accepted(new Command.PublishToHost(name, HOST, false, true, false));
+            cluster.accepted(
+                    new Command.PublishVolume(name, HOST, false, true, Optional.of(false), false));
             Namespace open = attach(subsystem, HOST);
             assertFalse(open.requiresAuthentication());
             AttachedVolume kept = after.volume();

@@ -236,8 +236,15 @@ final class HealthIsTrue {
             ExtentRow row = world.row(world.extentOf(mirror));
             var override =
                     new Command.OverrideInSync(
-                            row.id(), row.setVersion(), mirror, "op", "resume", 1);
-            if (!(world.metadata().own(new Command.ResumeInSync(override))
+                            row.id(),
+                            row.setVersion(),
+                            mirror,
+                            "op",
+                            "resume",
+                            1,
+                            Command.OverrideInSync.Loss.FLUSHED_WRITES);
+            if (!(world.metadata()
+                            .own(override.accepting(Command.OverrideInSync.Loss.UNFLUSHED_WRITES))
                     instanceof Answer.Done)) {
                 throw new Violation(NAME, "the override is refused: " + waiting);
             }

@@ -254,7 +254,14 @@ final class OverrideScenario {
             List<MirrorId> others = branched && !branches.isEmpty() ? branches : left;
             MirrorId chosen = rng.pick(members.isEmpty() ? others : members);
             var command =
-                    new Command.OverrideInSync(row.id(), row.setVersion(), chosen, "op", "lost", 1);
+                    new Command.OverrideInSync(
+                            row.id(),
+                            row.setVersion(),
+                            chosen,
+                            "op",
+                            "lost",
+                            1,
+                            Command.OverrideInSync.Loss.FLUSHED_WRITES);
             if (world.metadata().override(command)) {
                 overriddenAt.put(row.volume(), world.leaseEpoch(row.volume()));
             }

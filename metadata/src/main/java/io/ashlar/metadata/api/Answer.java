@@ -8,7 +8,6 @@ import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
-import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.AttachedClient;
@@ -31,7 +30,6 @@ import io.ashlar.metadata.model.JoinTokenRow;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.MoveView;
 import io.ashlar.metadata.model.NewsRow;
-import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Problem;
@@ -486,14 +484,6 @@ public sealed interface Answer {
     }
 
     /** The volumes and snapshots that are published to an NVMe host, sorted by id. */
-    record Subsystems(List<Subsystem> subsystems) implements Answer {
-        /** Copies the list. */
-        public Subsystems {
-            subsystems = List.copyOf(subsystems);
-        }
-    }
-
-    /** Like {@link Subsystems}, but also with those whose NQN has a publication's number. */
     record Published(List<PublishedSubsystem> subsystems) implements Answer {
         /** Copies the list. */
         public Published {
@@ -523,18 +513,6 @@ public sealed interface Answer {
         public ServerPaths {
             missing = List.copyOf(missing);
             unchecked = List.copyOf(unchecked);
-        }
-    }
-
-    /**
-     * A published volume or snapshot.
-     *
-     * @param ports up to three servers through which a host should connect, best first
-     */
-    record Subsystem(SubsystemNqn nqn, List<NvmePort> ports) {
-        /** Copies the list. */
-        public Subsystem {
-            ports = List.copyOf(ports);
         }
     }
 

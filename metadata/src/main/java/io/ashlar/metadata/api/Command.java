@@ -1,6 +1,7 @@
 package io.ashlar.metadata.api;
 
 import io.ashlar.metadata.model.ClusterVersion;
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
@@ -83,6 +84,7 @@ public sealed interface Command {
      * @param extentBytes the extent size; 0 for the default of 16 GiB
      * @param blockBytes the logical block size for NVMe hosts, 512 or 4096
      * @param labels the volume's first labels
+     * @param settings those that its row cannot hold, by the key of their {@code VolumeSetting}
      */
     record CreateVolume(
             UUID request,
@@ -91,15 +93,17 @@ public sealed interface Command {
             long extentBytes,
             VolumePolicy policy,
             int blockBytes,
-            Map<String, String> labels)
+            Map<String, String> labels,
+            Map<String, String> settings)
             implements Command {
 
-        /** Copies and sorts the labels. */
+        /** Copies and sorts the maps. */
         public CreateVolume {
             labels = Labels.sorted(labels);
+            settings = Labels.sorted(settings);
         }
 
-        /** Creates a command for a volume with the default block size. */
+        /** Creates a command with the default block size, and without labels or settings. */
         public CreateVolume(
                 UUID request, String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
             this(
@@ -109,13 +113,18 @@ public sealed interface Command {
                     extentBytes,
                     policy,
                     VolumeRow.DEFAULT_BLOCK_BYTES,
+                    Map.of(),
                     Map.of());
         }
 
         /** Returns a copy with these labels. */
         public CreateVolume withLabels(Map<String, String> next) {
-            return new CreateVolume(
-                    request, name, sizeBytes, extentBytes, policy, blockBytes, next);
+            return Copy.of(CreateVolume.class, this).with(CreateVolume::labels, next).build();
+        }
+
+        /** Returns a copy with these settings. */
+        public CreateVolume withSettings(Map<String, String> next) {
+            return Copy.of(CreateVolume.class, this).with(CreateVolume::settings, next).build();
         }
     }
 
@@ -152,21 +161,24 @@ public sealed interface Command {
      *     {@code nqn.} is that of an NVMe host
      * @param shared whether other nodes that also ask for sharing may use the volume at the same
      *     time
+     * @param requireAuthentication if present, whether the NVMe host must authenticate. An existing
+     *     publication is then changed, and keeps its subsystem NQN
+     * @param only whether to end all other publications in the same step
      */
-    record PublishVolume(String volume, String node, boolean readOnly, boolean shared)
-            implements Command {}
-
-    /**
-     * Like {@link PublishVolume} for an NVMe host, and sets whether the host must authenticate. An
-     * existing publication is changed, and keeps its subsystem NQN.
-     */
-    record PublishToHost(
+    record PublishVolume(
             String volume,
-            String host,
+            String node,
             boolean readOnly,
             boolean shared,
-            boolean requireAuthentication)
-            implements Command {}
+            Optional<Boolean> requireAuthentication,
+            boolean only)
+            implements Command {
+
+        /** Creates a command that changes no existing publication. */
+        public PublishVolume(String volume, String node, boolean readOnly, boolean shared) {
+            this(volume, node, readOnly, shared, Optional.empty(), false);
+        }
+    }
 
     /**
      * Revokes a node's access to a volume, or that of all nodes if {@code node} is empty.
@@ -188,19 +200,21 @@ public sealed interface Command {
      * @param keepSnapshots whether its snapshots outlive it. They can then still be read, cloned
      *     and deleted, and the volume's name is reserved until the last of them is deleted
      * @param expected the id that the volume must have; the command is refused with {@code
-     *     CONFLICT} if another volume has taken the name. Earlier versions ignore it
+     *     CONFLICT} if another volume has taken the name
+     * @param permanent whether to skip the undelete period
      */
     record DeleteVolume(
             String name,
             boolean force,
             boolean snapshots,
             boolean keepSnapshots,
-            Optional<VolumeId> expected)
+            Optional<VolumeId> expected,
+            boolean permanent)
             implements Command {
 
         /** Creates a command that deletes whichever volume has the name. */
         public DeleteVolume(String name, boolean force, boolean snapshots, boolean keepSnapshots) {
-            this(name, force, snapshots, keepSnapshots, Optional.empty());
+            this(name, force, snapshots, keepSnapshots, Optional.empty(), false);
         }
 
         /** Creates a command that keeps no snapshots. */
@@ -211,6 +225,17 @@ public sealed interface Command {
         /** Creates a command that is refused if the volume has snapshots. */
         public DeleteVolume(String name, boolean force) {
             this(name, force, false);
+        }
+
+        /** Returns a copy that deletes only the volume with this id. */
+        public DeleteVolume expecting(VolumeId id) {
+            return new DeleteVolume(
+                    name, force, snapshots, keepSnapshots, Optional.of(id), permanent);
+        }
+
+        /** Returns a copy that skips the undelete period. */
+        public DeleteVolume permanently() {
+            return new DeleteVolume(name, force, snapshots, keepSnapshots, expected, true);
         }
     }
 
@@ -383,6 +408,7 @@ public sealed interface Command {
      * @param sizeBytes the size of the clone, or 0 to use the snapshot's size; bytes beyond the
      *     snapshot's size read as zeros
      * @param labels the clone's first labels; it inherits none
+     * @param settings as for {@link CreateVolume}; they replace those that it would inherit
      */
     record CloneSnapshot(
             UUID request,
@@ -391,15 +417,17 @@ public sealed interface Command {
             String name,
             long sizeBytes,
             VolumePolicy policy,
-            Map<String, String> labels)
+            Map<String, String> labels,
+            Map<String, String> settings)
             implements Command {
 
-        /** Copies and sorts the labels. */
+        /** Copies and sorts the maps. */
         public CloneSnapshot {
             labels = Labels.sorted(labels);
+            settings = Labels.sorted(settings);
         }
 
-        /** Creates a command for a clone without labels. */
+        /** Creates a command for a clone without labels or settings of its own. */
         public CloneSnapshot(
                 UUID request,
                 String volume,
@@ -407,12 +435,17 @@ public sealed interface Command {
                 String name,
                 long sizeBytes,
                 VolumePolicy policy) {
-            this(request, volume, snapshot, name, sizeBytes, policy, Map.of());
+            this(request, volume, snapshot, name, sizeBytes, policy, Map.of(), Map.of());
         }
 
         /** Returns a copy with these labels. */
         public CloneSnapshot withLabels(Map<String, String> next) {
-            return new CloneSnapshot(request, volume, snapshot, name, sizeBytes, policy, next);
+            return Copy.of(CloneSnapshot.class, this).with(CloneSnapshot::labels, next).build();
+        }
+
+        /** Returns a copy with these settings. */
+        public CloneSnapshot withSettings(Map<String, String> next) {
+            return Copy.of(CloneSnapshot.class, this).with(CloneSnapshot::settings, next).build();
         }
     }
 
@@ -621,9 +654,8 @@ public sealed interface Command {
     /**
      * Declares a mirror authoritative at an operator's request, after the mirrors with the extent's
      * last writes are permanently lost (guarantee P6 in protocol.md). The command is refused if the
-     * extent can be served without an override, or if the mirror lacks blocks altogether. It ends
-     * the volume's lease, so a coordinator that is still waiting for the lost mirrors must acquire
-     * a new one.
+     * extent can be served without an override. It ends the volume's lease, so a coordinator that
+     * is still waiting for the lost mirrors must acquire a new one.
      *
      * @param setVersion the version of the in-sync set that the operator saw
      * @param mirror the mirror to promote; if it is already in sync, the other reachable in-sync
@@ -638,20 +670,31 @@ public sealed interface Command {
             MirrorId mirror,
             String operator,
             String reason,
-            long atMillis)
-            implements Command {}
+            long atMillis,
+            Loss accepted)
+            implements Command {
 
-    /**
-     * An override that also accepts a mirror which lacks blocks altogether. They read as zeros, or
-     * from the parent of a clone. A mirror that does not exist is created empty.
-     */
-    record OverrideWithZeros(OverrideInSync override) implements Command {}
+        /** The most that an override may lose. */
+        public enum Loss {
+            /**
+             * The mirror must be in sync, and every mirror that is kept must have been checked for
+             * a rollback.
+             */
+            UNFLUSHED_WRITES,
+            /** The mirror may be out of date, but must not lack blocks altogether. */
+            FLUSHED_WRITES,
+            /**
+             * Blocks that the mirror lacks read as zeros, or from the parent of a clone. A mirror
+             * that does not exist is created empty.
+             */
+            MISSING_BLOCKS
+        }
 
-    /**
-     * An override that loses no flushed write. It is refused unless its mirror is in sync, and
-     * every mirror that it keeps has been checked for a rollback.
-     */
-    record ResumeInSync(OverrideInSync override) implements Command {}
+        /** Returns a copy that accepts this loss. */
+        public OverrideInSync accepting(Loss loss) {
+            return Copy.of(OverrideInSync.class, this).with(OverrideInSync::accepted, loss).build();
+        }
+    }
 
     /** Internal to the leader: ends a server's session. */
     record ExpireServer(ServerId server, long nonce) implements Command {}
@@ -674,13 +717,18 @@ public sealed interface Command {
     record FinalizeUpgrade(boolean force) implements Command {}
 
     /**
-     * Starts or stops moving all mirrors off a server. The start is refused with {@code CONFLICT}
-     * if the server has the last path of an NVMe host.
+     * Starts or stops moving all mirrors off a server.
+     *
+     * @param force whether to start even if the server has the last path of an NVMe host, which is
+     *     otherwise refused with {@code CONFLICT}
      */
-    record DrainServer(ServerId server, boolean draining) implements Command {}
+    record DrainServer(ServerId server, boolean draining, boolean force) implements Command {
 
-    /** Starts to drain a server, even if it has the last path of an NVMe host. */
-    record ForceDrainServer(ServerId server) implements Command {}
+        /** Creates a command that is not forced. */
+        public DrainServer(ServerId server, boolean draining) {
+            this(server, draining, false);
+        }
+    }
 
     /**
      * Puts a server into maintenance mode. Refused with {@code CONFLICT} if its volumes would keep
@@ -699,13 +747,17 @@ public sealed interface Command {
     record ExpireMaintenance(ServerId server, long untilMillis) implements Command {}
 
     /**
-     * Removes a server permanently, which frees its name. Refused while it is alive or has mirrors,
-     * or if it had the last path of an NVMe host.
+     * Removes a server permanently, which frees its name. Refused while it is alive or has mirrors.
+     *
+     * @param force whether to remove it even if it had the last path of an NVMe host
      */
-    record RemoveServer(ServerId server) implements Command {}
+    record RemoveServer(ServerId server, boolean force) implements Command {
 
-    /** Like {@link RemoveServer}, even if the server had the last path of an NVMe host. */
-    record ForceRemoveServer(ServerId server) implements Command {}
+        /** Creates a command that is not forced. */
+        public RemoveServer(ServerId server) {
+            this(server, false);
+        }
+    }
 
     /** Removes a failed device. Refused while it has mirrors. */
     record RemoveDevice(ServerId server, DeviceId device) implements Command {}
@@ -802,16 +854,17 @@ public sealed interface Command {
      *
      * @param hash the SHA-256 of the secret, in lower-case hex
      * @param lifetime the time until it expires, at most 3,650 days
+     * @param storage the limits on what its volumes store
      */
     record CreateToken(
-            String name, String hash, Role role, String prefix, Quota quota, Duration lifetime)
+            String name,
+            String hash,
+            Role role,
+            String prefix,
+            Quota quota,
+            Duration lifetime,
+            StorageQuota storage)
             implements Command {}
-
-    /**
-     * Creates an API token that also limits what its volumes store. Answered like {@link
-     * CreateToken}.
-     */
-    record CreateLimitedToken(CreateToken token, StorageQuota storage) implements Command {}
 
     /**
      * Makes an API token valid for its lifetime from now on, if that is due. Answered with {@code
@@ -1043,15 +1096,6 @@ public sealed interface Command {
      */
     record LabelSnapshot(String snapshot, SetLabels change) implements Command {}
 
-    /**
-     * Like {@link PublishVolume}, and ends all other publications in the same step.
-     *
-     * @param setsAuthentication whether it also acts like {@link PublishToHost}
-     */
-    record PublishOnly(
-            PublishVolume publication, boolean setsAuthentication, boolean requireAuthentication)
-            implements Command {}
-
     /** Adds a remote, or replaces its settings. Answered with {@code Done}. */
     record SetRemote(String name, RemoteSettings settings) implements Command {}
 
@@ -1112,9 +1156,6 @@ public sealed interface Command {
      */
     record RecordIdle(VolumeId volume, long epoch, long seqs) implements Command {}
 
-    /** Deletes a volume without keeping it for the undelete period. Answered with {@code Done}. */
-    record DeletePermanently(DeleteVolume deletion) implements Command {}
-
     /**
      * Brings a deleted volume back. Answered with {@code Volume}.
      *
@@ -1138,14 +1179,6 @@ public sealed interface Command {
      * @param settings the values by the key of their {@code VolumeSetting}
      */
     record ChangeSettings(String volume, Map<String, String> settings) implements Command {}
-
-    /** Creates a volume with settings that its row cannot hold. Answered with {@code Volume}. */
-    record CreateWithSettings(CreateVolume creation, Map<String, String> settings)
-            implements Command {}
-
-    /** The same for a clone. The settings replace those that it would inherit. */
-    record CloneWithSettings(CloneSnapshot creation, Map<String, String> settings)
-            implements Command {}
 
     /**
      * Drops a group's offered point, or earlier points of a replica, to free space. The leader
@@ -1267,7 +1300,7 @@ public sealed interface Command {
      * Creates a volume that reads from an external source until it has copied it. Answered with
      * {@code Volume}. The other components are those of {@link SourceRow}.
      *
-     * @param creation a {@link CreateVolume} or a {@link CreateWithSettings}
+     * @param creation a {@link CreateVolume}
      */
     record CreateFromSource(
             Command creation,

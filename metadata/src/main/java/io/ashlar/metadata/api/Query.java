@@ -323,16 +323,7 @@ public sealed interface Query {
         }
     }
 
-    /**
-     * Lists the volumes and snapshots that are published to an NVMe host. Answered with {@code
-     * Subsystems}. It omits the publications that have their number in the subsystem's NQN.
-     */
-    record ListSubsystems(String hostNqn) implements Query {}
-
-    /**
-     * Lists everything that is published to an NVMe host. Answered with {@code Published}, or by an
-     * earlier release with {@code Subsystems}.
-     */
+    /** Lists everything that is published to an NVMe host. Answered with {@code Published}. */
     record ListPublished(String hostNqn) implements Query {}
 
     /**
@@ -548,13 +539,9 @@ public sealed interface Query {
     record ListAppliedSchedules(VolumeId volume) implements Query {}
 
     /**
-     * Reads the important cluster events that {@link ReadNews} no longer returns. The answer is
-     * {@link Answer.News}, whose numbers have gaps.
-     */
-    record ReadOlderNews() implements Query {}
-
-    /**
-     * Like {@link ReadOlderNews}, for the first {@code most} events from the number {@code from}.
+     * Reads the first {@code most} important cluster events from the number {@code from} that
+     * {@link ReadNews} no longer returns. The answer is {@link Answer.News}, whose numbers have
+     * gaps.
      */
     record ReadOlderNewsPage(long from, int most) implements Query {}
 

@@ -123,7 +123,6 @@ public final class Reader {
             case Query.CompareSettings q -> ReplicatedSettings.answer(tables, q);
             case Query.ListRemotes _ -> ReplicationRule.remotes(tables);
             case Query.FindSnapshots q -> SnapshotSearch.answer(tables, q);
-            case Query.ListSubsystems q -> SubsystemLists.answer(tables, q);
             case Query.ListPublished q -> SubsystemLists.answer(tables, q);
             case Query.ListHostPaths q -> new HostHealth(tables, group.view()).of(q);
             case Query.ShowServerPaths q -> new HostHealth(tables, group.view()).of(q);
@@ -185,7 +184,6 @@ public final class Reader {
                     new Answer.Volumes(CoordinatorWork.replanned(tables, server));
             case Query.ListUnusedLeases(ServerId server) ->
                     new Answer.Volumes(CoordinatorWork.withUnusedLeases(tables, server));
-            case Query.ReadOlderNews() -> OlderClusterEvents.page(tables, 0, Integer.MAX_VALUE);
             case Query.ReadOlderNewsPage(long from, int most) ->
                     OlderClusterEvents.page(tables, from, most);
             case Query.ReadNews q -> news(tables, q);

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.StorageQuota;
+import java.util.Map;
 import io.ashlar.metadata.proto.Rows;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceGeneration;
@@ -63,10 +66,25 @@ final class IrregularFields {
         };
     }
 
-    /** Returns the decoded value of a component that only the leader's memory has. */
+    /**
+     * Returns the value of a component in a message that has no field for it. Either only the
+     * leader's memory has another value, or {@link CommandCodec} chooses another message for it.
+     */
     static Optional<Object> unsent(RecordComponent component) {
         return switch (key(component)) {
-            case "ServerLoad.clients", "ServerLoad.paths", "ServerLoad.sizes" ->
+            case "CloneSnapshot.settings", "CreateVolume.settings" -> Optional.of(Map.of());
+            case "CreateToken.storage" -> Optional.of(StorageQuota.NONE);
+            case "DeleteVolume.permanent",
+                    "DrainServer.force",
+                    "PublishVolume.only",
+                    "RemoveServer.force" ->
+                    Optional.of(false);
+            case "OverrideInSync.accepted" ->
+                    Optional.of(Command.OverrideInSync.Loss.FLUSHED_WRITES);
+            case "PublishVolume.requireAuthentication",
+                    "ServerLoad.clients",
+                    "ServerLoad.paths",
+                    "ServerLoad.sizes" ->
                     Optional.of(Optional.empty());
             case "ServerLoad.impairments" -> Optional.of(Impairments.NONE);
             case "ServerLoad.kubernetes", "ServerLoad.stalled" -> Optional.of(List.of());

@@ -30,6 +30,12 @@ final class Kinds<T> {
         kind.field().set(builder, kind.conversion().encode(value));
     }
 
+    /** Encodes a value as the field with this name in upper camel case, instead of its own. */
+    void encodeAs(String name, T value, MessageLite.Builder builder) {
+        MessageField field = MessageField.named(message, name);
+        field.set(builder, RecordMapper.cached(value.getClass(), field.type()).encode(value));
+    }
+
     /** Decodes the field that is set, which the generated constant names. */
     T decode(Enum<?> kindCase, MessageLite p) {
         Kind kind = byCase.computeIfAbsent(kindCase, _ -> kind(recordOf(kindCase)));

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.codec;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -78,11 +80,14 @@ public final class QueryCodec {
                                 : new Query.ReadSnapshot(
                                         volume, new SnapshotId(p.getOnlySnapshot())));
             }
-            case LIST_SUBSYSTEMS ->
-                    new Ask.Of(
-                            p.getNumbered()
-                                    ? new Query.ListPublished(p.getListSubsystems())
-                                    : new Query.ListSubsystems(p.getListSubsystems()));
+            case LIST_SUBSYSTEMS -> {
+                if (!p.getNumbered()) {
+                    throw new StorageException(
+                            ErrorCode.WRONG_VERSION,
+                            "this query is from a server older than 0.3.0: upgrade the server");
+                }
+                yield new Ask.Of(new Query.ListPublished(p.getListSubsystems()));
+            }
             case LIST_MIRRORS ->
                     new Ask.Of(
                             new Query.ListMirrors(

@@ -70,7 +70,7 @@ final class RecordFields {
 
     private static Slot slot(RecordComponent component, Class<?> message) {
         Optional<Object> unsent = IrregularFields.unsent(component);
-        if (unsent.isPresent()) {
+        if (unsent.isPresent() && field(component, message).isEmpty()) {
             return new Slot((_, _) -> {}, _ -> unsent.get());
         }
         Class<?> type = component.getType();

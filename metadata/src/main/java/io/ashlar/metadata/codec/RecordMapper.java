@@ -52,7 +52,7 @@ final class RecordMapper {
         return type.cast(cached(type, p.getClass()).decode(p));
     }
 
-    private static Conversion cached(Class<?> type, Class<?> message) {
+    static Conversion cached(Class<?> type, Class<?> message) {
         return CONVERSIONS.computeIfAbsent(List.of(type, message), _ -> conversion(type, message));
     }
 

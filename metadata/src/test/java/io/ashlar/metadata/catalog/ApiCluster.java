@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.StorageQuota;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
@@ -45,8 +46,19 @@ final class ApiCluster extends CatalogFixture {
     }
 
     static Command.CreateToken newToken(String name, Role role, String prefix, Quota quota) {
+        return newToken(name, role, prefix, quota, StorageQuota.NONE);
+    }
+
+    static Command.CreateToken newToken(
+            String name, Role role, String prefix, Quota quota, StorageQuota storage) {
         return new Command.CreateToken(
-                name, "%064x".formatted(name.hashCode()), role, prefix, quota, Duration.ofDays(90));
+                name,
+                "%064x".formatted(name.hashCode()),
+                role,
+                prefix,
+                quota,
+                Duration.ofDays(90),
+                storage);
     }
 
     long token(String name, Role role, String prefix, Quota quota) {

@@ -140,7 +140,7 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "test");
         VolumeId db = volume("db").id();
         long epoch = forceLease(db, 1);
-        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+        done(new Command.DeleteVolume("db", true, true).permanently());
         assertEquals(List.of(db), replanned(1));
         assertEquals(epoch, row(db).lease().epoch());
     }
@@ -172,7 +172,7 @@ class ClonesTest extends CatalogFixture {
     void aDeletedCloneNeedsNothing() {
         cloned("db", "monday", "test");
         done(new Command.DeleteSnapshot("db", "monday"));
-        done(new Command.DeletePermanently(new Command.DeleteVolume("test", true)));
+        done(new Command.DeleteVolume("test", true).permanently());
         assertEquals(List.of(), tables.snapshots().rows());
         assertEquals(List.of(volume("db")), tables.volumes().rows());
     }
@@ -180,7 +180,7 @@ class ClonesTest extends CatalogFixture {
     @Test
     void aDeletedVolumeIsThereForClonesOfItsSnapshots() {
         VolumeRow test = cloned("db", "monday", "test");
-        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+        done(new Command.DeleteVolume("db", true, true).permanently());
         assertEquals(List.of(test), list(new Query.ListVolumes()).volumes());
         assertEquals(2, tables.volumes().rows().size());
         VolumeRow other = volumeAfter(newVolume("db", GIB, new VolumePolicy(2, 1)));
@@ -245,11 +245,11 @@ class ClonesTest extends CatalogFixture {
         List.of("a", "b", "c").forEach(name -> cloned("db", "monday", name));
         done(new Command.DeleteSnapshot("db", "monday"));
         assertEquals(List.of(), copying());
-        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
-        done(new Command.DeletePermanently(new Command.DeleteVolume("a", true)));
+        done(new Command.DeleteVolume("db", true, true).permanently());
+        done(new Command.DeleteVolume("a", true).permanently());
         assertEquals(List.of(), copying());
 
-        done(new Command.DeletePermanently(new Command.DeleteVolume("b", true)));
+        done(new Command.DeleteVolume("b", true).permanently());
         assertEquals(List.of("c"), copying());
     }
 
@@ -258,7 +258,7 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "a");
         done(new Command.DeleteSnapshot("db", "monday"));
         assertEquals(List.of(), copying());
-        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+        done(new Command.DeleteVolume("db", true, true).permanently());
         assertEquals(List.of("a"), copying());
     }
 
@@ -268,10 +268,10 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "a");
         take("db", "tuesday");
         cloned("db", "tuesday", "b");
-        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+        done(new Command.DeleteVolume("db", true, true).permanently());
         assertEquals(List.of(), copying());
 
-        done(new Command.DeletePermanently(new Command.DeleteVolume("a", true)));
+        done(new Command.DeleteVolume("a", true).permanently());
         assertEquals(List.of("b"), copying());
     }
 
@@ -280,7 +280,7 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "middle");
         take("middle", "fresh");
         cloned("middle", "fresh", "leaf");
-        done(new Command.DeletePermanently(new Command.DeleteVolume("middle", true, true)));
+        done(new Command.DeleteVolume("middle", true, true).permanently());
         assertEquals(List.of(), copying());
     }
 
@@ -325,7 +325,7 @@ class ClonesTest extends CatalogFixture {
         assertEquals(List.of("c"), copying(), "the snapshot with the fewest clones");
         plannedSnapshot("db", "s227");
         assertEquals(List.of("a", "b", "c"), copying());
-        done(new Command.DeletePermanently(new Command.DeleteVolume("c", true)));
+        done(new Command.DeleteVolume("c", true).permanently());
         done(new Command.DeleteSnapshot("db", "s3"));
         assertEquals(List.of(), copying());
     }
@@ -337,7 +337,7 @@ class ClonesTest extends CatalogFixture {
         VolumeId db = volume("db").id();
         done(new Command.RecordTrimmed(db));
         assertFalse(volume("db").trimmed(), "it is not deleted");
-        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+        done(new Command.DeleteVolume("db", true, true).permanently());
         done(releaseLease(db, 1, row(db).lease().epoch()));
         assertEquals(List.of(db), neglected(1, 2, 3));
 
@@ -350,7 +350,7 @@ class ClonesTest extends CatalogFixture {
         cloned("db", "monday", "a");
         cloned("db", "monday", "b");
         VolumeId db = volume("db").id();
-        done(new Command.DeletePermanently(new Command.DeleteVolume("db", true, true)));
+        done(new Command.DeleteVolume("db", true, true).permanently());
         assertEquals(List.of(), status().problems());
 
         ExtentRow extent = view(catalog.ask(new Query.ReadVolume(db))).extents().getFirst();
@@ -371,7 +371,7 @@ class ClonesTest extends CatalogFixture {
     }
 
     private static Command keepingSnapshots(String volume) {
-        return new Command.DeletePermanently(new Command.DeleteVolume(volume, true, false, true));
+        return new Command.DeleteVolume(volume, true, false, true).permanently();
     }
 
     private List<String> listed(boolean retained) {
@@ -402,7 +402,7 @@ class ClonesTest extends CatalogFixture {
         assertEquals(List.of("db", "restored"), listed(true));
         done(new Command.DeleteSnapshot("db", "tuesday"));
         assertEquals(List.of("restored"), listed(true), "the name is free");
-        done(new Command.DeletePermanently(new Command.DeleteVolume("restored", true)));
+        done(new Command.DeleteVolume("restored", true).permanently());
         assertEquals(List.of(), tables.volumes().rows());
         assertEquals(List.of(), tables.locations().rows());
     }
@@ -410,11 +410,9 @@ class ClonesTest extends CatalogFixture {
     @Test
     void keptSnapshotsAreDeletedTogetherOnRequest() {
         take("db", "tuesday");
-        refused(
-                ErrorCode.INVALID,
-                new Command.DeletePermanently(new Command.DeleteVolume("db", true, true, true)));
+        refused(ErrorCode.INVALID, new Command.DeleteVolume("db", true, true, true).permanently());
         done(keepingSnapshots("db"));
-        done(new Command.DeletePermanently(new Command.DeleteVolume("db", false, true)));
+        done(new Command.DeleteVolume("db", false, true).permanently());
         assertEquals(List.of(), tables.volumes().rows());
         assertEquals(List.of(), tables.names().rows());
     }

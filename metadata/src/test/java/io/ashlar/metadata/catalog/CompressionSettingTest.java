@@ -101,8 +101,8 @@ class CompressionSettingTest {
                 ErrorCode.OVER_QUOTA,
                 ApiCluster.as(
                         token,
-                        new Command.CreateWithSettings(
-                                ApiCluster.newVolume("d2"), Map.of("deleteProtection", "true"))));
+                        ApiCluster.newVolume("d2")
+                                .withSettings(Map.of("deleteProtection", "true"))));
     }
 
     @Test

@@ -69,9 +69,8 @@ class DefaultMinCopiesTest extends CatalogFixture {
         for (Command command :
                 List.of(
                         createVolume("new", GIB, SINGLE),
-                        new Command.CreateWithSettings(
-                                createVolume("new", GIB, SINGLE),
-                                Map.of("deleteProtection", "true")),
+                        createVolume("new", GIB, SINGLE)
+                                .withSettings(Map.of("deleteProtection", "true")),
                         new Command.ConfigureVolume(db.id(), DEFAULT, SINGLE),
                         new Command.ChangeSettings("db", Map.of("minCopies", "1")))) {
             refused(ErrorCode.WRONG_VERSION, command);

@@ -301,7 +301,7 @@ public final class Drawn {
         boolean force = upTo(2) == 0;
         boolean snapshots = upTo(2) == 0;
         var deletion = new Command.DeleteVolume(name, force, snapshots, force && !snapshots);
-        return name.hashCode() % 2 == 0 ? deletion : new Command.DeletePermanently(deletion);
+        return name.hashCode() % 2 == 0 ? deletion : deletion.permanently();
     }
 
     private Command configured(VolumeRow volume) {
@@ -366,7 +366,13 @@ public final class Drawn {
     private Command override(ExtentRow e) {
         MirrorId mirror = e.mirrors().get(upTo(e.mirrors().size()));
         return new Command.OverrideInSync(
-                e.id(), e.setVersion() - upTo(8) / 7, mirror, "op", "lost", upTo(3));
+                e.id(),
+                e.setVersion() - upTo(8) / 7,
+                mirror,
+                "op",
+                "lost",
+                upTo(3),
+                Command.OverrideInSync.Loss.FLUSHED_WRITES);
     }
 
     private Optional<Command> release(VolumeRow volume) {

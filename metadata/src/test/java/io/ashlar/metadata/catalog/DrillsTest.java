@@ -378,8 +378,7 @@ class DrillsTest extends CatalogFixture {
                     case STOPPED_RUNNER -> new Command.RemoveRunner(1, false);
                     case UNSCHEDULED -> new Command.RemoveJob(job);
                     case DRILLS_OFF -> schedule(Optional.empty());
-                    case SOURCE_DELETED ->
-                            new Command.DeletePermanently(new Command.DeleteVolume("db", true));
+                    case SOURCE_DELETED -> new Command.DeleteVolume("db", true).permanently();
                 });
 
         assertEquals(Optional.empty(), tables.volumes().get(temporary));

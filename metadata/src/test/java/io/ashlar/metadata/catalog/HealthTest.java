@@ -343,7 +343,7 @@ class HealthTest extends CatalogFixture {
         assertEquals(List.of(Kind.NO_KEY), faults(secret));
         assertEquals(List.of("secret"), problems(ProblemKind.UNAVAILABLE.id()));
 
-        accepted(new Command.DeletePermanently(new Command.DeleteVolume("secret", true)));
+        accepted(new Command.DeleteVolume("secret", true).permanently());
         assertEquals(List.of(), status().problems());
     }
 
@@ -530,14 +530,23 @@ class HealthTest extends CatalogFixture {
 
     private void resume(VolumeView view) {
         for (ExtentId id : view.volume().extents()) {
-            accepted(new Command.ResumeInSync(overrideOnFirstServer(id)));
+            accepted(
+                    overrideOnFirstServer(id)
+                            .accepting(Command.OverrideInSync.Loss.UNFLUSHED_WRITES));
         }
     }
 
     private Command.OverrideInSync overrideOnFirstServer(ExtentId extent) {
         ExtentRow row = row(extent);
         MirrorId mirror = mirrorOnServer(extent, 1);
-        return new Command.OverrideInSync(extent, row.setVersion(), mirror, "op", "power cut", 1);
+        return new Command.OverrideInSync(
+                extent,
+                row.setVersion(),
+                mirror,
+                "op",
+                "power cut",
+                1,
+                Command.OverrideInSync.Loss.FLUSHED_WRITES);
     }
 
     @ParameterizedTest
@@ -568,7 +577,8 @@ class HealthTest extends CatalogFixture {
                         FlushedPosition.NONE);
         accepted(new Command.ReportRollback(holder(1, 1), device(1), List.of(member)));
 
-        Answer.Rejected refused = rejected(new Command.ResumeInSync(listed));
+        Answer.Rejected refused =
+                rejected(listed.accepting(Command.OverrideInSync.Loss.UNFLUSHED_WRITES));
         assertContains(refused.message(), "could lose flushed writes");
     }
 }

@@ -349,7 +349,7 @@ class HostPathsTest {
         refused(ErrorCode.CONFLICT, enterMaintenance(1, Check.ALLOW_NO_SPARE), HOST);
         refused(ErrorCode.CONFLICT, drain(1), "cannot be drained", HOST, "'db'");
         event(enter(2));
-        event(new Command.ForceDrainServer(server(1)));
+        event(new Command.DrainServer(server(1), true, /* force= */ true));
         accepted(enterMaintenance(1, Check.NONE));
         assertEquals("", risk(1));
     }
@@ -436,7 +436,7 @@ class HostPathsTest {
         connect(4);
         stop(4);
         refused(ErrorCode.IN_USE, new Command.RemoveServer(server(4)), "had the last path", HOST);
-        event(new Command.ForceRemoveServer(server(4)));
+        event(new Command.RemoveServer(server(4), /* force= */ true));
         event(drain(4));
         connect(1);
         connect();
@@ -473,7 +473,7 @@ class HostPathsTest {
 
         refused(
                 ErrorCode.IN_USE,
-                new Command.PublishToHost("db", HOST, false, true, true),
+                new Command.PublishVolume("db", HOST, false, true, Optional.of(true), false),
                 "has lost its last path");
     }
 
@@ -501,7 +501,8 @@ class HostPathsTest {
 
     @Test
     void authenticationIsRequiredOnlyWhenAllPathsHaveIt() {
-        Command require = new Command.PublishToHost("db", HOST, false, true, true);
+        Command require =
+                new Command.PublishVolume("db", HOST, false, true, Optional.of(true), false);
         connect(1, 2);
         connections.put(1, List.of(new NvmeConnection(key(), true, true, true)));
         report();
@@ -514,12 +515,15 @@ class HostPathsTest {
 
     @Test
     void aNewLeaderRequiresAuthenticationOnlyWhenItKnowsThePaths() {
-        Command require = new Command.PublishToHost("db", HOST, false, true, true);
+        Command require =
+                new Command.PublishVolume("db", HOST, false, true, Optional.of(true), false);
         connect(1);
         silent.add(1);
         elect();
         refused(ErrorCode.UNAVAILABLE, require, "does not know the NVMe paths on server-1");
-        event(new Command.PublishToHost("db", "nqn.new-host", false, true, true));
+        event(
+                new Command.PublishVolume(
+                        "db", "nqn.new-host", false, true, Optional.of(true), false));
 
         silent.clear();
         report();

@@ -88,7 +88,15 @@ final class IdleExtentsTest extends CatalogFixture {
     void anOverrideIsAlwaysReported() {
         assertEquals(List.of(B), row(EXTENT).inSync());
         catalog.submit(new Command.ExpireServer(Cluster.server(2), 1));
-        done(new Command.OverrideInSync(EXTENT, row(EXTENT).setVersion(), A, "ann", "lost", 5));
+        done(
+                new Command.OverrideInSync(
+                        EXTENT,
+                        row(EXTENT).setVersion(),
+                        A,
+                        "ann",
+                        "lost",
+                        5,
+                        Command.OverrideInSync.Loss.FLUSHED_WRITES));
         report(1, 7);
         assertTrue(reportsPowerCutAt(7));
     }
@@ -96,7 +104,7 @@ final class IdleExtentsTest extends CatalogFixture {
     @Test
     void aDeletedVolumeLeavesNoRecord() {
         assertEquals(List.of(7L), tables.table(Schema.IDLE_EXTENTS).rows());
-        catalog.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", true)));
+        catalog.submit(new Command.DeleteVolume("db", true).permanently());
         assertEquals(List.of(), tables.table(Schema.IDLE_EXTENTS).rows());
     }
 

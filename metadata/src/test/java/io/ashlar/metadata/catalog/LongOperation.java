@@ -209,7 +209,6 @@ enum LongOperation {
         return switch (command) {
             case Command.IfMatch c -> isEndedBy(c.command(), earlier);
             case Command.OnBehalf c -> isEndedBy(c.command(), earlier);
-            case Command.DeletePermanently c -> isEndedBy(c.deletion(), earlier);
             case Command.DeleteVolume c ->
                     c.name().equals("db") && (c.force() || earlier || !ownedByProcess);
             case Command.StartRewrite c ->

@@ -205,7 +205,7 @@ class MembersTest extends CatalogFixture {
 
     @Test
     void answersWithNoRowForAnExtentThatIsGone() {
-        catalog.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", true)));
+        catalog.submit(new Command.DeleteVolume("db", true).permanently());
         assertEquals(
                 new MemberResult(false, 0, List.of()), change(new RemoveMember(EXTENT, 1, 1, A)));
     }

@@ -193,7 +193,7 @@ class MovesTest {
         assertTrue(cluster.row(EXTENT).move().isPresent());
         cluster.catalog.submit(
                 new Command.ReleaseLease(volume.id(), volume.lease().holder().orElseThrow(), 1));
-        cluster.done(new Command.DeletePermanently(new Command.DeleteVolume("db", false)));
+        cluster.done(new Command.DeleteVolume("db", false).permanently());
         cluster.settle();
         assertEquals(List.of(), cluster.tables.locations().rows());
         assertEquals(Usage.NONE, cluster.tables.usage().get(device(40)).orElse(Usage.NONE));

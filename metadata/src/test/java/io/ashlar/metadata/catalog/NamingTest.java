@@ -121,9 +121,9 @@ class NamingTest {
         cluster.accepted(advertiseNvme(1, "10.0.0.1"));
         cluster.accepted(new Command.PublishVolume("db", "nqn.host", false, false));
         cluster.attach(db);
-        Answer subsystems = cluster.catalog.ask(new Query.ListSubsystems("nqn.host"));
+        Answer subsystems = cluster.catalog.ask(new Query.ListPublished("nqn.host"));
         cluster.accepted(force("db", "new"));
-        assertEquals(subsystems, cluster.catalog.ask(new Query.ListSubsystems("nqn.host")));
+        assertEquals(subsystems, cluster.catalog.ask(new Query.ListPublished("nqn.host")));
     }
 
     @Test

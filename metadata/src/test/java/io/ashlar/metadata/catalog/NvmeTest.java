@@ -89,12 +89,12 @@ class NvmeTest extends CatalogFixture {
         return new Command.PublishVolume(name, node, false, true);
     }
 
-    private List<Answer.Subsystem> subsystems(String host) {
-        return ((Answer.Subsystems) catalog.ask(new Query.ListSubsystems(host))).subsystems();
+    private List<PublishedSubsystem> subsystems(String host) {
+        return ((Answer.Published) catalog.ask(new Query.ListPublished(host))).subsystems();
     }
 
     private List<SubsystemNqn> names(String host) {
-        return subsystems(host).stream().map(Answer.Subsystem::nqn).toList();
+        return subsystems(host).stream().map(one -> one.nqn().base()).toList();
     }
 
     private SubsystemNqn nqn(Optional<SnapshotId> snapshot) {
@@ -280,7 +280,6 @@ class NvmeTest extends CatalogFixture {
 
         VolumeRow row = volumeAfter(publish("db", HOST));
 
-        assertEquals(List.of(), names(HOST));
         assertFalse(Nqn.isValid(storedNode(row)));
         assertEquals(
                 row,
@@ -290,7 +289,7 @@ class NvmeTest extends CatalogFixture {
     }
 
     private static Command requireAuthentication(String name, String host, boolean required) {
-        return new Command.PublishToHost(name, host, false, true, required);
+        return new Command.PublishVolume(name, host, false, true, Optional.of(required), false);
     }
 
     private List<Boolean> requirements(TablesView tables) {
@@ -338,7 +337,6 @@ class NvmeTest extends CatalogFixture {
 
         Publications ofVolume = view.volume().publications();
         Publications ofSnapshot = view.snapshots().getFirst().publications();
-        assertEquals(List.of(), names(HOST));
         assertEquals(
                 "nqn.2014-08.org.nvmexpress:uuid:1 (authenticated)", storedNode(view.volume()));
         assertEquals(11, new Event.VolumePublished(db, ofVolume).level());
@@ -389,7 +387,7 @@ class NvmeTest extends CatalogFixture {
         allListen();
         accepted(publish("db", HOST));
         CountedTables counted = new CountedTables(tables);
-        Query query = new Query.ListSubsystems(HOST);
+        Query query = new Query.ListPublished(HOST);
         Reader.answer(counted.view(), NEW_LEADER, query);
         long alone = counted.rows();
         for (int i = 0; i < 20; i++) {
@@ -445,7 +443,14 @@ class NvmeTest extends CatalogFixture {
 
     private static Command create(String name, long size, int blockBytes) {
         return new Command.CreateVolume(
-                UUID.randomUUID(), name, size, 0, new VolumePolicy(3, 1), blockBytes, Map.of());
+                UUID.randomUUID(),
+                name,
+                size,
+                0,
+                new VolumePolicy(3, 1),
+                blockBytes,
+                Map.of(),
+                Map.of());
     }
 
     @Test
@@ -468,7 +473,7 @@ class NvmeTest extends CatalogFixture {
         accepted(publish("db", HOST));
         accepted(publish("db", OTHER));
         accepted(publish("db@s", HOST));
-        Query query = new Query.ListSubsystems(HOST);
+        Query query = new Query.ListPublished(HOST);
 
         try (Store store = Store.open(directory)) {
             store.apply(new Applied(1, 1), empty -> importRows(empty, exportRows(tables)));

@@ -51,7 +51,14 @@ class OverrideTest extends CatalogFixture {
     }
 
     private static Command.OverrideInSync override(MirrorId mirror, long setVersion) {
-        return new Command.OverrideInSync(EXTENT, setVersion, mirror, "ann", "it burnt", 5);
+        return new Command.OverrideInSync(
+                EXTENT,
+                setVersion,
+                mirror,
+                "ann",
+                "it burnt",
+                5,
+                Command.OverrideInSync.Loss.FLUSHED_WRITES);
     }
 
     private void refusedWithoutChange(ErrorCode code, Command command) {
@@ -140,11 +147,28 @@ class OverrideTest extends CatalogFixture {
         expire(1);
         refusedWithoutChange(
                 ErrorCode.INVALID,
-                new Command.OverrideInSync(EXTENT, 4, B, "ann", "x".repeat(257), 5));
+                new Command.OverrideInSync(
+                        EXTENT,
+                        4,
+                        B,
+                        "ann",
+                        "x".repeat(257),
+                        5,
+                        Command.OverrideInSync.Loss.FLUSHED_WRITES));
         refusedWithoutChange(
-                ErrorCode.INVALID, new Command.OverrideInSync(EXTENT, 4, B, " ", "why", 5));
+                ErrorCode.INVALID,
+                new Command.OverrideInSync(
+                        EXTENT, 4, B, " ", "why", 5, Command.OverrideInSync.Loss.FLUSHED_WRITES));
         refusedWithoutChange(
-                ErrorCode.INVALID, new Command.OverrideInSync(EXTENT, 4, B, "ann", "a\nb", 5));
+                ErrorCode.INVALID,
+                new Command.OverrideInSync(
+                        EXTENT,
+                        4,
+                        B,
+                        "ann",
+                        "a\nb",
+                        5,
+                        Command.OverrideInSync.Loss.FLUSHED_WRITES));
     }
 
     @Test

@@ -119,8 +119,7 @@ final class PairCommands {
                 new Command.PublishVolume(name, "host", false, false),
                 new Command.PublishVolume(name, "host", true, true),
                 new Command.UnpublishVolume(name, "", 0),
-                new Command.PublishOnly(
-                        new Command.PublishVolume(name, "host", false, true), false, false),
+                new Command.PublishVolume(name, "host", false, true, Optional.empty(), true),
                 new Command.RenameVolume(name, "renamed", true),
                 new Command.SetLabels(name, Map.of("team", "a"), Set.of(RewriteRow.LABEL)),
                 new Command.SetLabels(name, Map.of(), PairCluster.GOLD.keySet()),
@@ -146,7 +145,7 @@ final class PairCommands {
                     LongOperation.startRewrite(volume, ID, RewriteAttempt.BACKUP, force),
                     new Command.DeleteVolume(name, force),
                     new Command.DeleteVolume(name, force, true),
-                    new Command.DeletePermanently(new Command.DeleteVolume(name, force, true)),
+                    new Command.DeleteVolume(name, force, true).permanently(),
                     new Command.DeleteVolume(name, force, false, true));
         }
     }
@@ -158,19 +157,16 @@ final class PairCommands {
         add(
                 delete,
                 withToken(delete),
-                new Command.CreateWithSettings(
-                        new Command.CreateVolume(
-                                new UUID(78, 1), "protected", 1 << 20, 0, volume.policy()),
-                        Map.of("deleteProtection", "true")),
-                new Command.CloneWithSettings(
-                        new Command.CloneSnapshot(
+                new Command.CreateVolume(new UUID(78, 1), "protected", 1 << 20, 0, volume.policy())
+                        .withSettings(Map.of("deleteProtection", "true")),
+                new Command.CloneSnapshot(
                                 new UUID(78, 2),
                                 volume.name(),
                                 row.name(),
                                 "protected",
                                 0,
-                                volume.policy()),
-                        Map.of("deleteProtection", "true")),
+                                volume.policy())
+                        .withSettings(Map.of("deleteProtection", "true")),
                 new Command.LabelSnapshot(
                         row.name(),
                         new Command.SetLabels(volume.name(), PairCluster.GOLD, Set.of())),
@@ -186,10 +182,20 @@ final class PairCommands {
                             ID, "db", row.name(), "clone", 0, PairCluster.TWO_MIRRORS),
                     new Command.PublishVolume(
                             "db@" + row.name(), "nqn.2014-08.org.example:host", true, true),
-                    new Command.PublishToHost(
-                            "db", "nqn.2014-08.org.example:host", false, true, true),
-                    new Command.PublishToHost(
-                            "db@" + row.name(), "nqn.2014-08.org.example:host", true, true, true),
+                    new Command.PublishVolume(
+                            "db",
+                            "nqn.2014-08.org.example:host",
+                            false,
+                            true,
+                            Optional.of(true),
+                            false),
+                    new Command.PublishVolume(
+                            "db@" + row.name(),
+                            "nqn.2014-08.org.example:host",
+                            true,
+                            true,
+                            Optional.of(true),
+                            false),
                     new Command.HoldSnapshot(new HoldRow(ID, row.key(), "a reader", 0), false),
                     LongOperation.startRewrite(volume, ID, RewriteSource.ofSnapshot(row), false));
         }
@@ -202,7 +208,14 @@ final class PairCommands {
         MirrorId last = extent.mirrors().getLast();
         FlushedPosition flushed = new FlushedPosition(epoch, 9);
         Command.OverrideInSync override =
-                new Command.OverrideInSync(extent.id(), version, last, "ann", "lost", 0);
+                new Command.OverrideInSync(
+                        extent.id(),
+                        version,
+                        last,
+                        "ann",
+                        "lost",
+                        0,
+                        Command.OverrideInSync.Loss.FLUSHED_WRITES);
         add(
                 new Command.AcquireLease(id, cluster.process(3), true),
                 new Command.ReleaseLease(id, cluster.process(1), epoch),
@@ -220,8 +233,8 @@ final class PairCommands {
                         List.of(),
                         Optional.empty()),
                 override,
-                new Command.OverrideWithZeros(override),
-                new Command.ResumeInSync(override),
+                override.accepting(Command.OverrideInSync.Loss.MISSING_BLOCKS),
+                override.accepting(Command.OverrideInSync.Loss.UNFLUSHED_WRITES),
                 new Command.RelistMirror(
                         cluster.process(3), new UnlistedMirror(last, id, extent.id(), device(3))),
                 // These two come from a deposed coordinator.
@@ -360,8 +373,8 @@ final class PairCommands {
                 new Command.ExitMaintenance(server),
                 new Command.ExpireMaintenance(server, cluster.millis),
                 new Command.RemoveServer(server),
-                new Command.ForceRemoveServer(server),
-                new Command.ForceDrainServer(server),
+                new Command.RemoveServer(server, /* force= */ true),
+                new Command.DrainServer(server, true, /* force= */ true),
                 new Command.RemoveDevice(server, device));
         for (boolean draining : BOTH) {
             add(
@@ -393,9 +406,8 @@ final class PairCommands {
                         0,
                         true),
                 ApiCluster.newToken("new", Role.VOLUMES, "", Quota.NONE),
-                new Command.CreateLimitedToken(
-                        ApiCluster.newToken("limited", Role.VOLUMES, "", Quota.NONE),
-                        new StorageQuota(0, 100, 0)),
+                ApiCluster.newToken(
+                        "limited", Role.VOLUMES, "", Quota.NONE, new StorageQuota(0, 100, 0)),
                 new Command.RenewToken("admin", true),
                 new Command.RevokeToken("admin"),
                 new Command.RestoreMachines(MachineSamples.LIST),

@@ -76,7 +76,7 @@ final class RecoveryTest extends CatalogFixture {
     @Test
     void aMirrorOfADeletedVolumeIsNotNeeded() {
         rollBack();
-        accepted(new Command.DeletePermanently(new Command.DeleteVolume("v", true)));
+        accepted(new Command.DeleteVolume("v", true).permanently());
 
         assertFalse(needed());
         refused(ErrorCode.NOT_FOUND, "no extent", new Command.RelistMirror(holder(1, 1), FOUND));
@@ -115,7 +115,7 @@ final class RecoveryTest extends CatalogFixture {
         refused(
                 ErrorCode.CONFLICT,
                 "promote mirror 1",
-                new Command.OverrideWithZeros(override(NEW)));
+                override(NEW).accepting(Command.OverrideInSync.Loss.MISSING_BLOCKS));
         accepted(override(OLD));
         repair();
 
@@ -147,7 +147,7 @@ final class RecoveryTest extends CatalogFixture {
             refused(ErrorCode.CONFLICT, "--accept-zeros", override(NEW));
         }
 
-        accepted(new Command.OverrideWithZeros(override(NEW)));
+        accepted(override(NEW).accepting(Command.OverrideInSync.Loss.MISSING_BLOCKS));
 
         assertEquals(
                 List.of(NEW), row(EXTENT).overrides().getLast().abandoned(), "it is recreated");
@@ -203,6 +203,12 @@ final class RecoveryTest extends CatalogFixture {
 
     private Command.OverrideInSync override(MirrorId mirror) {
         return new Command.OverrideInSync(
-                EXTENT, row(EXTENT).setVersion(), mirror, "ann", "image", 5);
+                EXTENT,
+                row(EXTENT).setVersion(),
+                mirror,
+                "ann",
+                "image",
+                5,
+                Command.OverrideInSync.Loss.FLUSHED_WRITES);
     }
 }

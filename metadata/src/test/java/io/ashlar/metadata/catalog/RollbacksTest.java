@@ -123,7 +123,13 @@ final class RollbacksTest extends CatalogFixture {
     private Answer override(MirrorId mirror) {
         return catalog.submit(
                 new Command.OverrideInSync(
-                        row().id(), row().setVersion(), mirror, "root", "restored", 1));
+                        row().id(),
+                        row().setVersion(),
+                        mirror,
+                        "root",
+                        "restored",
+                        1,
+                        Command.OverrideInSync.Loss.FLUSHED_WRITES));
     }
 
     private List<InSyncMirror> members(int server) {

@@ -175,7 +175,8 @@ class SelectorLawsTest {
                         0,
                         new VolumePolicy(1, 1),
                         VolumeRow.DEFAULT_BLOCK_BYTES,
-                        labels);
+                        labels,
+                        Map.of());
         return switch (random.nextInt(16)) {
             case 0 -> new Command.DeleteVolume(name, true, true);
             case 1, 2 -> new Command.SetLabels(name, labels, Set.of());

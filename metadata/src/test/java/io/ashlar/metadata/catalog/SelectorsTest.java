@@ -437,9 +437,8 @@ class SelectorsTest {
     @Test
     void derivedSnapshotsCountAgainstTheQuota() {
         cluster.accepted(
-                new Command.CreateLimitedToken(
-                        ApiCluster.newToken("tenant", Role.VOLUMES, "t-", Quota.NONE),
-                        new StorageQuota(0, 1, 0)));
+                ApiCluster.newToken(
+                        "tenant", Role.VOLUMES, "t-", Quota.NONE, new StorageQuota(0, 1, 0)));
         List.of("t-a", "t-b", "t-c").forEach(name -> create(name, GOLD));
         set(GOLD, SNAPSHOTS);
 

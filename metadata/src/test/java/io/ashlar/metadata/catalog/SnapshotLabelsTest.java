@@ -29,8 +29,7 @@ class SnapshotLabelsTest {
                 Map.of("a", "1"),
                 cluster.imported().table(Schema.SNAPSHOT_LABELS).rows().getFirst().labels());
 
-        cluster.accepted(
-                new Command.DeletePermanently(new Command.DeleteVolume("db", false, true)));
+        cluster.accepted(new Command.DeleteVolume("db", false, true).permanently());
         assertFalse(cluster.applies(late));
         assertEquals(List.of(), cluster.tables.table(Schema.SNAPSHOT_LABELS).rows());
     }

@@ -51,8 +51,7 @@ class StorageQuotaTest {
     private final ApiCluster cluster = new ApiCluster();
 
     private static Command newToken(String name, Quota quota, StorageQuota storage) {
-        return new Command.CreateLimitedToken(
-                ApiCluster.newToken(name, Role.VOLUMES, "q-", quota), storage);
+        return ApiCluster.newToken(name, Role.VOLUMES, "q-", quota, storage);
     }
 
     private long token(long storedGib, long snapshots, long snapshotGib) {
@@ -126,11 +125,10 @@ class StorageQuotaTest {
         long token = token(8, 0, 0);
         cluster.snapshot(cluster.make("q-1"));
         cluster.accepted(cloneOf("q-1", "q-2"));
-        cluster.accepted(
-                new Command.DeletePermanently(new Command.DeleteVolume("q-1", false, true)));
+        cluster.accepted(new Command.DeleteVolume("q-1", false, true).permanently());
         report();
         assertOverQuota("can store 6GiB", as(token, newVolume("q-3")));
-        cluster.accepted(new Command.DeletePermanently(new Command.DeleteVolume("q-2", false)));
+        cluster.accepted(new Command.DeleteVolume("q-2", false).permanently());
         cluster.accepted(as(token, newVolume("q-3")));
     }
 

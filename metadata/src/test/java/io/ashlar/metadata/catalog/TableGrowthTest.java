@@ -70,11 +70,8 @@ class TableGrowthTest {
                         0));
         cluster.accepted(ApiCluster.cloneOf(name, "clone" + day));
         cluster.accepted(new Command.RenameVolume(name, "renamed" + day, false));
-        cluster.accepted(
-                new Command.DeletePermanently(
-                        new Command.DeleteVolume("renamed" + day, true, true)));
-        cluster.accepted(
-                new Command.DeletePermanently(new Command.DeleteVolume("clone" + day, true, true)));
+        cluster.accepted(new Command.DeleteVolume("renamed" + day, true, true).permanently());
+        cluster.accepted(new Command.DeleteVolume("clone" + day, true, true).permanently());
         SelectorSync.due(cluster.tables).forEach(cluster::accepted);
         expire(day * DAY);
     }
@@ -107,7 +104,7 @@ class TableGrowthTest {
         VolumeId kept = cluster.make("kept");
         expiry.watch(cluster.tables, 0);
         VolumeId gone = cluster.make("gone");
-        cluster.accepted(new Command.DeletePermanently(new Command.DeleteVolume("gone", false)));
+        cluster.accepted(new Command.DeleteVolume("gone", false).permanently());
 
         expire(DAY);
         expire(2 * DAY - 1);
@@ -119,7 +116,7 @@ class TableGrowthTest {
     @Test
     void aNewLeaderRemovesABacklogOfRequestsInPages() {
         VolumeId gone = cluster.make("gone");
-        cluster.accepted(new Command.DeletePermanently(new Command.DeleteVolume("gone", false)));
+        cluster.accepted(new Command.DeleteVolume("gone", false).permanently());
         for (int i = 1; i < 2500; i++) {
             cluster.tables.requests().put(UUID.randomUUID(), gone);
         }
@@ -173,13 +170,11 @@ class TableGrowthTest {
     private static long rowsOfDeletion(int snapshots) {
         ApiCluster site = with(1, snapshots);
         site.accepted(
-                new Command.DeletePermanently(
-                        new Command.DeleteVolume("v0", true, false, /* keepSnapshots= */ true)));
+                new Command.DeleteVolume("v0", true, false, /* keepSnapshots= */ true)
+                        .permanently());
         CountedTables tables = new CountedTables(site.tables);
         Applier.apply(
-                tables.view(),
-                site.plan(
-                        new Command.DeletePermanently(new Command.DeleteVolume("v0", true, true))));
+                tables.view(), site.plan(new Command.DeleteVolume("v0", true, true).permanently()));
         assertEquals(List.of(), site.tables.volumes().rows());
         return tables.rows();
     }
@@ -205,7 +200,7 @@ class TableGrowthTest {
                 Planner.plan(
                         tables.view(),
                         Cluster.leader(Cluster.able(site.tables), site.now),
-                        new Command.DeletePermanently(new Command.DeleteVolume("v0", true, true)));
+                        new Command.DeleteVolume("v0", true, true).permanently());
         Chronicle.apply(tables.view(), new Stamped(Cluster.eventOf(plan), site.now));
         assertEquals(Optional.empty(), site.tables.names().get("v0"));
         assertEquals(
@@ -221,7 +216,7 @@ class TableGrowthTest {
         for (int s = 0; s < 230; s++) {
             site.accepted(Cluster.cloneSnapshot("v0", "s" + s, "clone" + s, 1));
         }
-        site.accepted(new Command.DeletePermanently(new Command.DeleteVolume("v0", true, true)));
+        site.accepted(new Command.DeleteVolume("v0", true, true).permanently());
         List<VolumeId> unsettled = site.tables.unsettled().rows();
         assertEquals(1 + 5, unsettled.size(), "the parent is trimmed, and five clones copy");
         Indexes.rebuild(site.tables);

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.StorageQuota;
 import static io.ashlar.common.error.ErrorCode.ALREADY_EXISTS;
 import static io.ashlar.common.error.ErrorCode.DENIED;
 import static io.ashlar.common.error.ErrorCode.INVALID;
@@ -224,18 +225,32 @@ class TokensTest {
         Duration day = Duration.ofDays(1);
         cluster.refused(
                 ALREADY_EXISTS,
-                new Command.CreateToken("tenant", hash, Role.VIEWER, "", Quota.NONE, day));
+                new Command.CreateToken(
+                        "tenant", hash, Role.VIEWER, "", Quota.NONE, day, StorageQuota.NONE));
         List.of(
                         newToken("no name", Role.VIEWER, "", Quota.NONE),
                         newToken("t", Role.VOLUMES, "a@", Quota.NONE),
                         newToken("t", Role.ADMIN, "a-", Quota.NONE),
                         newToken("t", Role.ADMIN, "", new Quota(0, 1)),
                         newToken("t", Role.VOLUMES, "", new Quota(-1, 0)),
-                        new Command.CreateToken("t", "secret", Role.VIEWER, "", Quota.NONE, day),
                         new Command.CreateToken(
-                                "t", hash, Role.VIEWER, "", Quota.NONE, Duration.ZERO),
+                                "t", "secret", Role.VIEWER, "", Quota.NONE, day, StorageQuota.NONE),
                         new Command.CreateToken(
-                                "t", hash, Role.VIEWER, "", Quota.NONE, Duration.ofDays(3651)))
+                                "t",
+                                hash,
+                                Role.VIEWER,
+                                "",
+                                Quota.NONE,
+                                Duration.ZERO,
+                                StorageQuota.NONE),
+                        new Command.CreateToken(
+                                "t",
+                                hash,
+                                Role.VIEWER,
+                                "",
+                                Quota.NONE,
+                                Duration.ofDays(3651),
+                                StorageQuota.NONE))
                 .forEach(command -> cluster.refused(INVALID, command));
         for (int i = 3; i < TokenRow.MAX_TOKENS; i++) {
             cluster.token("t" + i, Role.VIEWER, "", Quota.NONE);

@@ -384,7 +384,7 @@ class UndeleteTest {
         c.accepted(new Command.UndeleteVolume(clone.id(), ""));
         assertEquals(clone.origin(), c.row(clone.id()).origin());
         assertTrue(exists(db));
-        c.accepted(new Command.DeletePermanently(deleteClone));
+        c.accepted(deleteClone.permanently());
         assertEquals(List.of(), c.tables.volumes().rows());
     }
 
@@ -426,13 +426,13 @@ class UndeleteTest {
                         new Command.ChangeSettings("log", Map.of("deleteProtection", "true"))));
         c.snapshot(db);
         c.accepted(ApiCluster.as(tenant, new Command.DeleteVolume("db", false, false, true)));
-        c.refused(ErrorCode.DENIED, ApiCluster.as(tenant, new Command.DeletePermanently(DELETE)));
+        c.refused(ErrorCode.DENIED, ApiCluster.as(tenant, DELETE.permanently()));
 
         for (Command command :
                 List.of(
                         purge,
                         new Command.ChangeSettings("log", Map.of("deleteProtection", "false")),
-                        new Command.DeletePermanently(new Command.DeleteVolume("log", false)))) {
+                        new Command.DeleteVolume("log", false).permanently())) {
             c.refused(ErrorCode.DENIED, "only an administrator", ApiCluster.as(tenant, command));
             c.accepted(ApiCluster.as(admin, command));
         }
@@ -454,8 +454,11 @@ class UndeleteTest {
     @Test
     void itCountsAgainstTheQuotaOfStoredBytesUntilItIsPurged() {
         c.accepted(
-                new Command.CreateLimitedToken(
-                        ApiCluster.newToken("own", Role.VOLUMES, "d", Quota.NONE),
+                ApiCluster.newToken(
+                        "own",
+                        Role.VOLUMES,
+                        "d",
+                        Quota.NONE,
                         new StorageQuota(3 * Cluster.GIB, 0, 0)));
         Command create =
                 ApiCluster.as(c.tables.tokens().rows().getFirst().id(), ApiCluster.newVolume("d2"));
@@ -483,7 +486,7 @@ class UndeleteTest {
                 List.of(
                         DELETE,
                         new Command.DeleteVolume("db", true, false, true),
-                        new Command.DeletePermanently(DELETE),
+                        DELETE.permanently(),
                         ApiCluster.as(c.token("admin", Role.ADMIN, "", Quota.NONE), DELETE));
         List<Event> planned = deletions.stream().map(c::plan).toList();
         c.accepted(new Command.ChangeSettings("db", Map.of("deleteProtection", "true")));

@@ -71,9 +71,8 @@ public final class UsageBench {
                     "the largest users of a device",
                     tables -> LargestUsers.of(tables, bench.group.view(), Cluster.device(1), 3));
             Command create =
-                    new Command.CreateLimitedToken(
-                            ApiCluster.newToken("t", Role.VOLUMES, "t-", Quota.NONE),
-                            new StorageQuota(1L << 60, 0, 0));
+                    ApiCluster.newToken(
+                            "t", Role.VOLUMES, "t-", Quota.NONE, new StorageQuota(1L << 60, 0, 0));
             bench.measure(
                     "a quota check for a tenth of the volumes",
                     tables -> Planner.plan(tables, bench.group, create));

@@ -151,7 +151,7 @@ class VolumeTest extends CatalogFixture {
         small.submit(register(1, 1, "a", GIB));
         assertInstanceOf(Answer.Volume.class, small.submit(createVolume("a", 8 * GIB, 1)));
         assertEquals(ErrorCode.NO_SPACE, refusal(small.submit(createVolume("b", 8 * GIB, 1))));
-        small.submit(new Command.DeletePermanently(new Command.DeleteVolume("a", false)));
+        small.submit(new Command.DeleteVolume("a", false).permanently());
         assertInstanceOf(Answer.Volume.class, small.submit(createVolume("b", 8 * GIB, 1)));
     }
 
@@ -161,7 +161,7 @@ class VolumeTest extends CatalogFixture {
         other.submit(createVolume("db", 40 * GIB, 3));
         assertInstanceOf(
                 Answer.Done.class,
-                other.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", false))));
+                other.submit(new Command.DeleteVolume("db", false).permanently()));
 
         assertEquals(List.of(), other.tables().volumes().rows());
         assertEquals(List.of(), other.tables().names().rows());
@@ -170,10 +170,7 @@ class VolumeTest extends CatalogFixture {
         assertEquals(List.of(Usage.NONE, Usage.NONE, Usage.NONE), other.tables().usage().rows());
         assertEquals(
                 ErrorCode.NOT_FOUND,
-                refusal(
-                        other.submit(
-                                new Command.DeletePermanently(
-                                        new Command.DeleteVolume("db", false)))));
+                refusal(other.submit(new Command.DeleteVolume("db", false).permanently())));
     }
 
     @Test
@@ -222,7 +219,7 @@ class VolumeTest extends CatalogFixture {
                 new Query.ListMirrors(server(2), all.snapshotsEnded(), all.mirrorsGone(), false);
         catalog.submit(createVolume("other", GIB, 3));
         assertEquals(0, mirrorsOn(again).knownMirrors().below(), "nothing is to be dropped");
-        catalog.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", false)));
+        catalog.submit(new Command.DeleteVolume("db", false).permanently());
         assertEquals(1, mirrorsOn(again).mirrors().size());
         assertEquals(7, mirrorsOn(again).knownMirrors().below());
     }
@@ -253,7 +250,7 @@ class VolumeTest extends CatalogFixture {
             assertEquals(extent.mirrors(), extent.inSync());
         }
         assertEquals(new Usage(6, 2 * 40 * GIB), usage(catalog));
-        catalog.submit(new Command.DeletePermanently(new Command.DeleteVolume("db", false)));
+        catalog.submit(new Command.DeleteVolume("db", false).permanently());
         assertEquals(Usage.NONE, usage(catalog));
     }
 

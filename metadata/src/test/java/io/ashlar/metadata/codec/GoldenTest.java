@@ -52,8 +52,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks the encodings against {@code golden/1/*.hex}. Each line is one sample, as written by the
- * first version that had it. Lines are only ever appended, and every later version must read and
- * write them unchanged.
+ * first version that had it. Lines are appended, and every later version must read and write them
+ * unchanged. Only a request or reply that no supported release sends loses its line.
  */
 class GoldenTest {
 

@@ -792,7 +792,13 @@ public final class Samples {
                         EXTENT, 6, List.of(MIRROR, OTHER), List.of(MIRROR), Optional.of(DEVICE)),
                 new Command.Configure(SETTINGS),
                 new Command.OverrideInSync(
-                        EXTENT, 8, MIRROR, "ann", "server-2 burnt", 1_795_000_000_000L),
+                        EXTENT,
+                        8,
+                        MIRROR,
+                        "ann",
+                        "server-2 burnt",
+                        1_795_000_000_000L,
+                        Command.OverrideInSync.Loss.FLUSHED_WRITES),
                 new Command.GrowVolume(VOLUME, 1L << 41),
                 new Command.RemoveServer(SERVER),
                 new Command.RemoveDevice(SERVER, DEVICE),
@@ -847,10 +853,18 @@ public final class Samples {
                 new Command.SetDeviceSlow(DEVICE, true, "200 ms"),
                 new Command.DeleteVolume("db", false, false, true),
                 new Command.AdvertiseNvme(HOLDER, Optional.of(NVME.address())),
-                new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY, 4096, Map.of()),
+                new Command.CreateVolume(
+                        UUID_1, "db", 1L << 30, 0, POLICY, 4096, Map.of(), Map.of()),
                 new Command.RenameVolume("db", "old", true),
                 new Command.SetLabels("db", LABELS, Set.of("y", "x")),
-                new Command.CreateToken("ci", "ab", Role.ADMIN, "ci-", QUOTA, Duration.ofDays(90)),
+                new Command.CreateToken(
+                        "ci",
+                        "ab",
+                        Role.ADMIN,
+                        "ci-",
+                        QUOTA,
+                        Duration.ofDays(90),
+                        StorageQuota.NONE),
                 new Command.RevokeToken("ci"),
                 new Command.OnBehalf(
                         320,
@@ -872,7 +886,7 @@ public final class Samples {
                         Optional.of(ErrorCode.DENIED)),
                 new Command.CreateVolume(UUID_1, "db", 1L << 30, 0, POLICY).withLabels(LABELS),
                 new Command.CloneSnapshot(UUID_1, "db", "s", "copy", 0, POLICY).withLabels(LABELS),
-                new Command.DeleteVolume("db", true, false, false, Optional.of(VOLUME)),
+                new Command.DeleteVolume("db", true).expecting(VOLUME),
                 new Command.StartOperation(UUID_1, 1, "restore", "db", UUID_1, true),
                 new Command.StartRewrite(REWRITE, 7, true),
                 new Command.UpdateRewrite(VOLUME, UUID_1, REWRITE.progress(), List.of(4096L, 0L)),
@@ -880,16 +894,25 @@ public final class Samples {
                 new Command.HoldSnapshot(HOLD, true),
                 new Command.ReleaseHold(UUID_1),
                 new Command.RelistMirror(HOLDER, UNLISTED),
-                new Command.OverrideWithZeros(
-                        new Command.OverrideInSync(
-                                UNLISTED.extent(), 4, UNLISTED.mirror(), "ann", "image", 5)),
-                new Command.CreateLimitedToken(
-                        new Command.CreateToken(
-                                "ci", "ab", Role.VOLUMES, "ci-", QUOTA, Duration.ofDays(90)),
-                        STORAGE),
+                new Command.OverrideInSync(
+                        UNLISTED.extent(),
+                        4,
+                        UNLISTED.mirror(),
+                        "ann",
+                        "image",
+                        5,
+                        Command.OverrideInSync.Loss.MISSING_BLOCKS),
+                new Command.CreateToken(
+                        "ci", "ab", Role.VOLUMES, "ci-", QUOTA, Duration.ofDays(90), STORAGE),
                 new Command.ReportCertificates(CERTIFICATES.daemon(), CERTIFICATES.certificates()),
-                new Command.ResumeInSync(
-                        new Command.OverrideInSync(EXTENT, 3, MIRROR, "op", "power cut", 5)),
+                new Command.OverrideInSync(
+                        EXTENT,
+                        3,
+                        MIRROR,
+                        "op",
+                        "power cut",
+                        5,
+                        Command.OverrideInSync.Loss.UNFLUSHED_WRITES),
                 new Command.RequestDrill(310, 3),
                 new Command.StartDrill(DRILL_RUN),
                 new Command.CreateDrillVolume(
@@ -905,15 +928,14 @@ public final class Samples {
                 new Command.SetStore(STORE),
                 new Command.RemoveStore("main", "0a1b"),
                 new Command.ApplySelectors(),
-                new Command.PublishToHost("db", "nqn.host", true, true, true),
-                new Command.ForceDrainServer(SERVER),
-                new Command.ForceRemoveServer(SERVER),
+                new Command.PublishVolume("db", "nqn.host", true, true, Optional.of(true), false),
+                new Command.DrainServer(SERVER, true, /* force= */ true),
+                new Command.RemoveServer(SERVER, /* force= */ true),
                 new Command.CancelOperation(new UUID(5, 6)),
                 new Command.ProtectJob(77),
                 new Command.IfMatch("db", List.of("7-00ff"), new Command.DeleteVolume("db", false)),
                 new Command.LabelSnapshot("s", new Command.SetLabels("db", LABELS, Set.of("old"))),
-                new Command.PublishOnly(
-                        new Command.PublishVolume("db", "nqn.host", true, true), true, true),
+                new Command.PublishVolume("db", "nqn.host", true, true, Optional.of(true), true),
                 new Command.SetRemote("dr", ReplicationSamples.REMOTE.settings()),
                 new Command.RemoveRemote("dr"),
                 new Command.ReportRemote("dr", 4, "cluster", "failure"),
@@ -950,19 +972,30 @@ public final class Samples {
                 new Command.RecordIdle(VOLUME, 2, 3),
                 new Command.RecordIdleExtents(HOLDER, List.of(FLUSH)),
                 new Command.ConfigureDeletion(DELETION),
-                new Command.DeletePermanently(
-                        new Command.DeleteVolume("db", true, true, true, Optional.of(VOLUME))),
+                new Command.DeleteVolume("db", true, true, true).expecting(VOLUME).permanently(),
                 new Command.UndeleteVolume(VOLUME, "db"),
                 new Command.PurgeVolume(VOLUME, AT, "for space"),
                 new Command.ChangeSettings("db", STORED.settings()),
-                new Command.CreateWithSettings(
-                        new Command.CreateVolume(
-                                UUID_1, "db", 8192, 1 << 20, new VolumePolicy(3, 1), 4096, LABELS),
-                        STORED.settings()),
-                new Command.CloneWithSettings(
-                        new Command.CloneSnapshot(
-                                UUID_1, "db", "s", "copy", 8192, new VolumePolicy(3, 1), LABELS),
-                        STORED.settings()),
+                new Command.CreateVolume(
+                                UUID_1,
+                                "db",
+                                8192,
+                                1 << 20,
+                                new VolumePolicy(3, 1),
+                                4096,
+                                LABELS,
+                                Map.of())
+                        .withSettings(STORED.settings()),
+                new Command.CloneSnapshot(
+                                UUID_1,
+                                "db",
+                                "s",
+                                "copy",
+                                8192,
+                                new VolumePolicy(3, 1),
+                                LABELS,
+                                Map.of())
+                        .withSettings(STORED.settings()),
                 new Command.AdoptIdentity(ReplicationSamples.IDENTITY),
                 new Command.AddToReplication("shop", List.of("db"), UUID_1),
                 new Command.MatchVolumes(
@@ -1103,7 +1136,6 @@ public final class Samples {
                 new Ask.Of(new Query.ShowBalance(true)),
                 new Ask.Of(new Query.ShowVolume("db", true)),
                 new Ask.Of(new Query.ListVolumes(false, VolumeSelection.ALL, true)),
-                new Ask.Of(new Query.ListSubsystems("nqn.host")),
                 new Ask.Of(new Query.ShowVolume("db", false, true)),
                 new Ask.Of(new Query.ListTokens()),
                 new Ask.Of(new Query.ListOperations(Optional.empty())),
@@ -1174,7 +1206,6 @@ public final class Samples {
                 new Ask.Of(new Query.ListCalendars(List.of(7L))),
                 new Ask.Of(new Query.ListStores()),
                 new Ask.Of(new Query.ReadStore("main")),
-                new Ask.Of(new Query.ReadOlderNews()),
                 new Ask.Of(new Query.FindSnapshots("d", 9, "db@8", 100)),
                 new Ask.Of(new Query.ShowContents(List.of(VOLUME))),
                 new Ask.Of(new Query.ShowCompression(List.of(VOLUME))),
@@ -1564,16 +1595,6 @@ public final class Samples {
                                         new TableRow.Cluster(
                                                 ClusterRow.UNFORMED.withBalancerEnabled(false))),
                                 true)),
-                new Reply.Answered(
-                        new Answer.Subsystems(
-                                List.of(
-                                        new Answer.Subsystem(
-                                                new SubsystemNqn(CLUSTER, VOLUME, Optional.empty()),
-                                                List.of(NVME)),
-                                        new Answer.Subsystem(
-                                                new SubsystemNqn(
-                                                        CLUSTER, VOLUME, Optional.of(SNAPSHOT)),
-                                                List.of())))),
                 new Reply.Answered(
                         new Answer.TablePart(
                                 List.of(

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.model.StorageQuota;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,7 +48,8 @@ class TokenQuotaTest {
                             Role.VOLUMES,
                             "v",
                             new Quota(0, QUOTA),
-                            Duration.ofDays(1));
+                            Duration.ofDays(1),
+                            StorageQuota.NONE);
             TestGroup.await(() -> client.submit(create) instanceof Answer.Tokens);
             long token = ((Answer.Tokens) client.submit(create)).tokens().getFirst().id();
 

@@ -1,8 +1,6 @@
 package io.ashlar.ops.action;
 
 import io.ashlar.common.crypt.Sha256;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -15,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.function.Consumer;
 
 /**
  * Creates, lists, renews and revokes API tokens. The metadata group sees only the hash of a secret.
@@ -55,10 +52,9 @@ public final class Tokens {
 
     /**
      * Creates a token, and limits the data in its snapshots if only the size of its volumes is
-     * limited. It omits that default, with a warning, while a metadata peer is too old for it.
+     * limited.
      */
-    public Created createWithDefault(
-            Request request, StorageQuota storage, Consumer<String> warnings) {
+    public Created createWithDefault(Request request, StorageQuota storage) {
         if (request.role != Role.VOLUMES
                 || request.quota.bytes() == 0
                 || storage.storedBytes() > 0) {
@@ -66,18 +62,7 @@ public final class Tokens {
         }
         long snapshotBytes =
                 SNAPSHOT_FACTOR * Math.min(request.quota.bytes(), Long.MAX_VALUE / SNAPSHOT_FACTOR);
-        try {
-            return create(request, new StorageQuota(0, storage.snapshots(), snapshotBytes));
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.WRONG_VERSION) {
-                throw e;
-            }
-            Created created = create(request, storage);
-            warnings.accept(
-                    "the snapshots of token '%s' are not limited, because a metadata peer runs an earlier version: replace the token after the upgrade"
-                            .formatted(request.name));
-            return created;
-        }
+        return create(request, new StorageQuota(0, storage.snapshots(), snapshotBytes));
     }
 
     /** Creates a token with a random secret. */
@@ -85,18 +70,15 @@ public final class Tokens {
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);
         String secret = SECRET_PREFIX + HexFormat.of().formatHex(random);
-        Command.CreateToken plain =
+        Command create =
                 new Command.CreateToken(
                         request.name,
                         hash(secret),
                         request.role,
                         request.prefix,
                         request.quota,
-                        request.lifetime);
-        Command create =
-                storage.equals(StorageQuota.NONE)
-                        ? plain
-                        : new Command.CreateLimitedToken(plain, storage);
+                        request.lifetime,
+                        storage);
         return new Created(
                 metadata.submit(create, Answer.Tokens.class).tokens().getFirst(), secret);
     }

@@ -131,7 +131,7 @@ final class TokenCommands {
         Tokens.Created created =
                 snapshotBytes.isPresent()
                         ? new Tokens(session).create(request, storage)
-                        : new Tokens(session).createWithDefault(request, storage, warnings);
+                        : new Tokens(session).createWithDefault(request, storage);
         if (lifetime.isEmpty() && role != Role.ADMIN && !created.token().renews()) {
             startRenewal(name);
         }

@@ -9,7 +9,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command.DeletePermanently;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ReadVolume;
@@ -787,15 +786,16 @@ final class VolumeCommands {
                             + name
                             + (keepSnapshots ? "', except its snapshots?" : "' and all its data?"));
         }
-        DeleteVolume command = new DeleteVolume(name, force, snapshots, keepSnapshots);
+        DeleteVolume command =
+                new DeleteVolume(name, force, snapshots, keepSnapshots, Optional.empty(), purge);
         Warnings warnings = new Warnings(session, progress);
 
         MetadataClient conditional = condition.on(session, name);
         // The API runs the whole action, which may have to open a backup store.
         if (session.api().isPresent()) {
-            conditional.submit(purge ? new DeletePermanently(command) : command, Answer.Done.class);
+            conditional.submit(command, Answer.Done.class);
         } else {
-            new VolumeDeletion(conditional, session::tls).run(command, purge, warnings);
+            new VolumeDeletion(conditional, session::tls).run(command, warnings);
         }
         warnings.succeeded();
         session.print(new DoneReport("deleted", name));

@@ -366,7 +366,6 @@ class RequestsTest {
         List<String> after = api.admin.list("/v1/events?limit=500", "message");
         assertEquals(before, after.subList(0, before.size()));
         assertEquals(before.size() + Chronicle.MOST_ROWS, after.size());
-        assertEquals(0, api.cluster.asked(Query.ReadOlderNews.class));
 
         assertEquals(
                 before.getFirst(),

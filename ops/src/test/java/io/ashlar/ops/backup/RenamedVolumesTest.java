@@ -63,8 +63,7 @@ class RenamedVolumesTest {
 
     @Test
     void aDeletionWithAnIdIsRefusedForAnotherVolume() {
-        Command delete =
-                new Command.DeleteVolume("data", true, true, false, Optional.of(new VolumeId(2)));
+        Command delete = new Command.DeleteVolume("data", true, true).expecting(new VolumeId(2));
 
         Answer answer = catalog.submit(delete);
 

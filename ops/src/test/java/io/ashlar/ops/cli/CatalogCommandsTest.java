@@ -20,10 +20,10 @@ class CatalogCommandsTest {
 
     /** Each line has a command, a colon, and its catalog commands. */
     private static final String SUBMITTING =
-            """
+"""
             volume clone: PlanSnapshots CloneSnapshot DeleteSnapshot
-            volume create: CreateVolume CreateWithSettings DeleteVolume
-            volume delete: DeleteVolume DeletePermanently
+            volume create: CreateVolume DeleteVolume
+            volume delete: DeleteVolume
             volume undelete: UndeleteVolume
             volume purge: PurgeVolume
             volume protect: ChangeSettings
@@ -33,16 +33,16 @@ class CatalogCommandsTest {
             source abandon: AbandonSource RemoveSource SetLabels
             volume flatten: FlattenVolume
             volume grow: GrowVolume
-            volume import: CreateFromSource ChangeSettings DeleteVolume DeletePermanently RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot SetLabels
+            volume import: CreateFromSource ChangeSettings DeleteVolume RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot SetLabels
             volume label: SetLabels
-            volume override: OverrideInSync OverrideWithZeros
-            resume: ResumeInSync
-            volume publish: PublishVolume PublishToHost PublishOnly
+            volume override: OverrideInSync
+            resume: OverrideInSync
+            volume publish: PublishVolume
             volume rekey: ConfigureVolume
             volume rename: RenameVolume
             volume set: ConfigureVolume SetLabels ChangeSettings
             volume unpublish: UnpublishVolume
-            snapshot clone: CloneSnapshot CloneWithSettings DeleteVolume
+            snapshot clone: CloneSnapshot DeleteVolume
             snapshot create: PlanSnapshots DeleteSnapshot
             snapshot delete: DeleteSnapshot
             snapshot label: LabelSnapshot
@@ -50,8 +50,8 @@ class CatalogCommandsTest {
             snapshot schedule: SetSchedule
             snapshot unschedule: RemoveSchedule
             backup create: PlanSnapshots HoldSnapshot RecordBackup ReleaseHold DeleteSnapshot
-            backup restore: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings DeletePermanently
-            backup restore-all: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings DeletePermanently
+            backup restore: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite PlanSnapshots DeleteSnapshot CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings
+            backup restore-all: CreateFromSource RemoveSource StartRewrite UpdateRewrite EndRewrite CreateVolume DeleteVolume SetLabels ConfigureVolume SetSchedule ProtectJob AdoptIdentity ChangeSettings
             backup drill: RequestDrill
             backup run: RequestJob
             backup schedule: SetSchedule ProtectJob
@@ -72,17 +72,17 @@ class CatalogCommandsTest {
             host-key remove: RemoveHostKey
             agent: RestoreMachines EnrolMachine CreateHostKey
             init: RestoreMachines CreateJoinToken
-            join: DrainServer DrainDevice RemoveDevice ExitMaintenance RemoveServer ForceRemoveServer
+            join: DrainServer DrainDevice RemoveDevice ExitMaintenance RemoveServer
             machine token: CreateJoinToken
             machine revoke-token: RevokeJoinToken
             machine set: SetHostVolumes
-            machine remove: RemoveMachine DrainServer RemoveServer ForceRemoveServer
+            machine remove: RemoveMachine DrainServer RemoveServer
             cluster restart: EnterMaintenance ExitMaintenance
             job cancel: CancelOperation
-            server drain: DrainServer ForceDrainServer
+            server drain: DrainServer
             server maintenance enter: EnterMaintenance
             server maintenance exit: ExitMaintenance
-            server remove: RemoveServer ForceRemoveServer
+            server remove: RemoveServer
             server undrain: DrainServer
             device drain: DrainDevice
             device remove: RemoveDevice
@@ -93,7 +93,7 @@ class CatalogCommandsTest {
             settings: Configure SwitchBalancer ConfigureDeletion
             dev: CreateVolume
             train: CreateVolume
-            token create: CreateToken CreateLimitedToken RenewToken
+            token create: CreateToken RenewToken
             token renew: RenewToken
             token revoke: RevokeToken
             volume export: PlanSnapshots HoldSnapshot ReleaseHold DeleteSnapshot
@@ -112,7 +112,7 @@ class CatalogCommandsTest {
             api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer ReportPeriod
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             csi-failover: UnpublishVolume
-            """;
+""";
 
     /** These submit no catalog command, although the servers that they use or start may. */
     private static final String NOT_SUBMITTING =

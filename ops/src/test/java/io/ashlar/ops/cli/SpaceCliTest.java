@@ -222,17 +222,10 @@ class SpaceCliTest extends CommandRunner {
 
     @Test
     void releasedCommandsWorkWithAnEarlierLeader() {
-        catalog.actAsOlderLeader(
-                Command.CreateLimitedToken.class,
-                Query.ShowUsage.class,
-                Query.ShowVolumeUsage.class);
+        catalog.actAsOlderLeader(Query.ShowUsage.class, Query.ShowVolumeUsage.class);
         succeeds("volume show golden");
         assertContains(succeeds("snapshot list"), "unknown unknown");
         fails("upgrade the metadata peers", "df");
-        assertEquals(StorageQuota.NONE, limits("--quota-bytes 32MiB"));
-        assertContains(err, "are not limited");
-        assertEquals(
-                1, run("token create t --role volumes --quota-bytes 1GiB --quota-snapshots 5"));
     }
 
     @Test

@@ -205,8 +205,7 @@ class AgeIT {
                                 .run(List.of(new SnapshotName(volume, "s"))),
                 backUp);
         metadata.submit(
-                new Command.DeletePermanently(new Command.DeleteVolume(volume, true, true)),
-                Answer.Done.class);
+                new Command.DeleteVolume(volume, true, true).permanently(), Answer.Done.class);
     }
 
     private void cycleThroughApi(ApiClient api, String volume) {

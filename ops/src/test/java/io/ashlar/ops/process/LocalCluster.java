@@ -258,9 +258,8 @@ final class LocalCluster implements AutoCloseable {
                         COMMAND_LIMIT,
                         () ->
                                 metadata.submit(
-                                        new Command.DeletePermanently(
-                                                new Command.DeleteVolume(
-                                                        volume.name(), true, true))),
+                                        new Command.DeleteVolume(volume.name(), true, true)
+                                                .permanently()),
                         answer -> answer instanceof Answer.Done);
             }
         }

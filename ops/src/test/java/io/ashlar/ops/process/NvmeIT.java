@@ -616,10 +616,17 @@ class NvmeIT {
         VolumePolicy policy = new VolumePolicy(mirrors, 1);
         submit(
                 new Command.CreateVolume(
-                        UUID.randomUUID(), volume, bytes, 0, policy, blockBytes, Map.of()));
+                        UUID.randomUUID(),
+                        volume,
+                        bytes,
+                        0,
+                        policy,
+                        blockBytes,
+                        Map.of(),
+                        Map.of()));
         submit(new Command.PublishVolume(volume, nqn(volume), false, /* shared= */ true));
-        Answer answer = cluster.metadata().ask(new Query.ListSubsystems(nqn(volume)));
-        return assertInstanceOf(Answer.Subsystems.class, answer).subsystems().getFirst().nqn() + "";
+        Answer answer = cluster.metadata().ask(new Query.ListPublished(nqn(volume)));
+        return assertInstanceOf(Answer.Published.class, answer).subsystems().getFirst().nqn() + "";
     }
 
     /** A publication is refused until a server that has just restarted has sent a heartbeat. */

@@ -201,7 +201,7 @@ final class StatedLimits {
         String parent = n == 1 ? "data" : "v" + (n - 1);
         cluster.takeSnapshot(parent, "s");
         return new Command.CloneSnapshot(
-                UUID.randomUUID(), parent, "s", "v" + n, 0, ONE_MIRROR, Map.of());
+                UUID.randomUUID(), parent, "s", "v" + n, 0, ONE_MIRROR, Map.of(), Map.of());
     }
 
     private static Command label(String key, int valueBytes) {

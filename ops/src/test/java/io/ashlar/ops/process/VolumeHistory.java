@@ -84,10 +84,7 @@ final class VolumeHistory {
     private void delete(Made volume) {
         String name = volume.command.name();
         Answer answer =
-                answer(() ->
-                        metadata.submit(
-                                new Command.DeletePermanently(
-                                        new Command.DeleteVolume(name, true))));
+                answer(() -> metadata.submit(new Command.DeleteVolume(name, true).permanently()));
         if (!(answer instanceof Answer.Done)) { // an attempt whose response was lost succeeded
             assertEquals(ErrorCode.NOT_FOUND, refusal(() -> answer));
         }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.scale;
 
+import io.ashlar.metadata.model.StorageQuota;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.metadata.api.Answer;
@@ -42,7 +43,8 @@ record ApiSteps(GroupSteps group) {
                                 Role.VOLUMES,
                                 prefix,
                                 new Quota(0, volumes),
-                                Duration.ofHours(1)),
+                                Duration.ofHours(1),
+                                StorageQuota.NONE),
                         Answer.Tokens.class);
         Path log = group.processes().directory().resolve("api.log");
         Path launcher = Path.of(group.processes().script()).resolveSibling("bin/ashlar");

@@ -255,10 +255,7 @@ final class ClientSteps {
         System.out.printf(
                 "  deleted in %.2f s%n",
                 Timing.seconds(() ->
-                        group.client()
-                                .submit(
-                                        new Command.DeletePermanently(
-                                                new Command.DeleteVolume(name, true)))));
+                        group.client().submit(new Command.DeleteVolume(name, true).permanently())));
     }
 
     private BulkClient open(int server, String name) {

@@ -141,7 +141,7 @@ record GroupSteps(Processes processes, MetadataClient client) {
         long killed = System.nanoTime();
         Timing.until(() -> client.submit(acquire) instanceof Answer.LeaseGranted);
         System.out.printf("  a lease %.2f s after the leader was killed%n", Timing.since(killed));
-        client.submit(new Command.DeletePermanently(new Command.DeleteVolume(volume.name(), true)));
+        client.submit(new Command.DeleteVolume(volume.name(), true).permanently());
         System.out.printf(
                 "  it serves %.1f s after its start%n",
                 Timing.seconds(() -> processes.control("restart", leader)));

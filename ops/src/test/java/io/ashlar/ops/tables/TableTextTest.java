@@ -51,6 +51,7 @@ class TableTextTest {
                         0,
                         new VolumePolicy(3, 1),
                         4096,
+                        Map.of(),
                         Map.of()));
         catalog.snapshot("volume-7", "monday", 1);
         Answer all = catalog.ask(new Query.CopyTables(new UUID(7, 7), 0));

@@ -1,5 +1,6 @@
 package io.ashlar.ops.testing;
 
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.ServerLoad;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -231,7 +232,9 @@ public final class MemoryCluster extends FaultyClient {
     public String token(String name, Role role, String prefix, Quota quota) {
         String secret = "ashlar_secret-of-" + name;
         Duration life = Duration.ofDays(30);
-        accept(new Command.CreateToken(name, Tokens.hash(secret), role, prefix, quota, life));
+        accept(
+                new Command.CreateToken(
+                        name, Tokens.hash(secret), role, prefix, quota, life, StorageQuota.NONE));
         return secret;
     }
 

@@ -119,12 +119,6 @@ public final class SubsystemCatalog implements SubsystemDirectory {
             Function<Query, Answer> metadata, String hostNqn) {
         return switch (metadata.apply(new Query.ListPublished(hostNqn))) {
             case Answer.Published found -> found.subsystems();
-            case Answer.Subsystems ofEarlierRelease ->
-                    ofEarlierRelease.subsystems().stream()
-                            .map(one ->
-                                    new PublishedSubsystem(
-                                            PublicationNqn.of(one.nqn()), one.ports()))
-                            .toList();
             case Answer other -> throw VolumeLookup.failure(other);
         };
     }

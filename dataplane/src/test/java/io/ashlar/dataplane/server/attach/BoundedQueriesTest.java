@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class BoundedQueriesTest {
 
-    private static final Query QUERY = new Query.ListSubsystems("nqn.host");
-    private static final Answer ANSWER = new Answer.Subsystems(List.of());
+    private static final Query QUERY = new Query.ListPublished("nqn.host");
+    private static final Answer ANSWER = new Answer.Published(List.of());
 
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final AtomicInteger sent = new AtomicInteger();

@@ -219,9 +219,7 @@ class SpaceModelTest {
             collect();
         } else if (choice < 98) {
             boolean keep = random.nextBoolean();
-            accepted(
-                    new Command.DeletePermanently(
-                            new Command.DeleteVolume(volume.name, true, !keep, keep)));
+            accepted(new Command.DeleteVolume(volume.name, true, !keep, keep).permanently());
             named.removeIf(
                     image -> keep ? image.equals(volume) : image.volume.equals(volume.volume));
             collect();

@@ -79,13 +79,14 @@ final class ClonePlans {
                                 c.request(),
                                 c.name(),
                                 size,
-                                parent.extentBytes(),
-                                // Inherited blocks are encrypted with the parent's key, and are
+                                parent.extentBytes(), // Inherited blocks are encrypted with the
+                                // parent's key, and are
                                 // copied
                                 // without re-encryption.
                                 c.policy().withKey(parent.policy().key()),
                                 parent.blockBytes(),
-                                labels),
+                                labels,
+                                Map.of()),
                         Optional.of(origin));
         return SettingsPlans.addTo(creation, settings);
     }

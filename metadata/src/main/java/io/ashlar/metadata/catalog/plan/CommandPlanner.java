@@ -10,8 +10,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.StorageQuota;
-import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.table.TablesView;
 
 /** Routes each command to the class that validates it and builds its event. */
@@ -42,7 +40,10 @@ public final class CommandPlanner {
 
     private static Decision dispatch(TablesView tables, LeaderView leader, Command command) {
         return switch (command) {
-            case Command.CreateVolume c -> VolumePlans.create(tables, leader, c);
+            case Command.CreateVolume c ->
+                    SettingsPlans.addTo(
+                            VolumePlans.create(tables, leader, c),
+                            SettingsPlans.parse(c.settings()));
             case Command.GrowVolume c -> GrowthPlans.grow(tables, leader, c);
             case Command.ConfigureVolume c -> PolicyPlans.configure(tables, leader, c);
             case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, leader, c);
@@ -79,27 +80,16 @@ public final class CommandPlanner {
             case Command.RegisterRunner c -> JobPlans.register(tables, c);
             case Command.RemoveRunner c -> JobPlans.remove(tables, c);
             case Command.CloneSnapshot c ->
-                    ClonePlans.clone(tables, leader, c, VolumeSettings.NONE);
+                    ClonePlans.clone(tables, leader, c, SettingsPlans.parse(c.settings()));
             case Command.OriginCopied c -> ClonePlans.copied(tables, c);
             case Command.FlattenVolume c -> ClonePlans.flatten(tables, leader, c);
             case Command.RecordTrimmed c -> ClonePlans.trimmed(tables, c);
-            case Command.PublishVolume c -> {
-                RewritePlans.checkPublication(tables, c);
-                yield PublicationPlans.publish(tables, c);
-            }
-            case Command.PublishToHost c -> PublicationPlans.publish(tables, leader, c);
-            case Command.PublishOnly c -> PublicationPlans.publish(tables, leader, c);
+            case Command.PublishVolume c -> PublicationPlans.publish(tables, leader, c);
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
             case Command.DeleteVolume c -> DeletionPlans.delete(tables, leader, c);
-            case Command.DeletePermanently c ->
-                    new Proposed(DeletionPlans.permanent(tables, leader, c.deletion()));
             case Command.UndeleteVolume c -> DeletionPlans.undelete(tables, leader, c);
             case Command.PurgeVolume c -> DeletionPlans.purge(tables, c);
             case Command.ChangeSettings c -> SettingsPlans.change(tables, leader, c);
-            case Command.CreateWithSettings c ->
-                    SettingsPlans.addTo(
-                            VolumePlans.create(tables, leader, c.creation()),
-                            SettingsPlans.parse(c.settings()));
             case Command.CreateFromSource c ->
                     SourcePlans.create(
                             tables, leader, c, creation -> dispatch(tables, leader, creation));
@@ -108,9 +98,6 @@ public final class CommandPlanner {
             case Command.ChangeSource c -> SourcePlans.change(tables, c);
             case Command.AbandonSource c -> SourcePlans.abandon(tables, c);
             case Command.RemoveSource c -> SourcePlans.remove(tables, c);
-            case Command.CloneWithSettings c ->
-                    ClonePlans.clone(
-                            tables, leader, c.creation(), SettingsPlans.parse(c.settings()));
             case Command.ConfigureDeletion c -> DeletionPlans.configure(tables, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
             case Command.AdvertiseNvme c -> ServerPlans.advertiseNvme(tables, c);
@@ -126,17 +113,13 @@ public final class CommandPlanner {
             case Command.ReleaseLease c -> LeasePlans.release(tables, c);
             case Command.ChangeMembers c -> MemberPlans.change(c);
             case Command.OverrideInSync c -> OverridePlans.override(tables, leader, c);
-            case Command.ResumeInSync c -> OverridePlans.resume(tables, leader, c.override());
-            case Command.OverrideWithZeros c -> OverridePlans.override(tables, leader, c);
             case Command.FormCluster c -> formCluster(tables, c);
             case Command.FinalizeUpgrade c -> finalizeUpgrade(tables, leader, c);
             case Command.EnterMaintenance c -> MaintenancePlans.enter(tables, leader, c);
             case Command.ExitMaintenance c -> MaintenancePlans.exit(tables, c);
             case Command.ExpireMaintenance c -> MaintenancePlans.expire(tables, c);
             case Command.DrainServer c -> ServerPlans.drain(tables, leader, c);
-            case Command.ForceDrainServer c -> ServerPlans.drain(tables, c.server(), true);
             case Command.RemoveServer c -> RemovalPlans.server(tables, leader, c);
-            case Command.ForceRemoveServer c -> RemovalPlans.server(tables, c.server());
             case Command.SetDeviceClass c -> DeviceClassPlans.set(tables, leader, c);
             case Command.RemoveDevice c -> RemovalPlans.device(tables, c);
             case Command.PlanMirrors c -> MirrorPlans.plan(tables, c);
@@ -165,9 +148,7 @@ public final class CommandPlanner {
             case Command.RecordIdle c -> ReplicationPlans.idle(tables, c);
             case Command.LabelSnapshot c -> NamingPlans.label(tables, c);
             case Command.SetLabels c -> NamingPlans.label(tables, leader, c);
-            case Command.CreateToken c -> TokenPlans.create(tables, leader, c, StorageQuota.NONE);
-            case Command.CreateLimitedToken c ->
-                    TokenPlans.create(tables, leader, c.token(), c.storage());
+            case Command.CreateToken c -> TokenPlans.create(tables, leader, c);
             case Command.RenewToken c -> TokenPlans.renew(tables, leader, c);
             case Command.RevokeToken c -> TokenPlans.revoke(tables, c);
             case Command.IfMatch c ->

@@ -85,7 +85,6 @@ record CommandScope(Role role, List<String> names, String text) {
             case Command.SetLabels c ->
                     volumes(List.of(c.volume()), "the labels of %s were changed");
             case Command.DeleteVolume c -> volumes(List.of(c.name()), "%s was deleted");
-            case Command.DeletePermanently c -> of(tables, c.deletion());
             case Command.UndeleteVolume c -> {
                 String before = Views.name(tables, c.volume());
                 yield volumes(
@@ -95,8 +94,6 @@ record CommandScope(Role role, List<String> names, String text) {
             case Command.PurgeVolume c -> volume(tables, c.volume(), "%s was purged");
             case Command.ChangeSettings c ->
                     volumes(List.of(c.volume()), "the settings of %s were changed");
-            case Command.CreateWithSettings c -> of(tables, c.creation());
-            case Command.CloneWithSettings c -> of(tables, c.creation());
             case Command.CreateFromSource c -> {
                 // Only an administrator may make a runner connect to an address.
                 CommandScope scope = of(tables, c.creation());
@@ -104,19 +101,7 @@ record CommandScope(Role role, List<String> names, String text) {
                         ? scope
                         : new CommandScope(Role.ADMIN, scope.names, scope.text);
             }
-            case Command.PublishVolume c -> export(c.volume(), "was published to " + c.node());
-            case Command.PublishToHost c ->
-                    export(
-                            c.volume(),
-                            "was published to "
-                                    + c.host()
-                                    + (c.requireAuthentication()
-                                            ? ", which must authenticate"
-                                            : ", without requiring authentication"));
-            case Command.PublishOnly c ->
-                    export(
-                            c.publication().volume(),
-                            "was published only to " + c.publication().node());
+            case Command.PublishVolume c -> export(c.volume(), published(c));
             case Command.UnpublishVolume c ->
                     export(
                             c.volume(),
@@ -228,11 +213,9 @@ record CommandScope(Role role, List<String> names, String text) {
             case Command.ApplySelectors() -> admin("");
             case Command.ProtectJob _ -> admin("");
             case Command.DrainServer c -> admin(c.server() + drain(c.draining()));
-            case Command.ForceDrainServer c -> admin(c.server() + drain(true));
             case Command.DrainDevice c ->
                     admin(device(tables, c.server(), c.device()) + drain(c.draining()));
             case Command.RemoveServer c -> admin(c.server() + " was removed");
-            case Command.ForceRemoveServer c -> admin(c.server() + " was removed");
             case Command.RemoveDevice c ->
                     admin(device(tables, c.server(), c.device()) + " was removed");
             case Command.SetDeviceClass c ->
@@ -288,6 +271,20 @@ record CommandScope(Role role, List<String> names, String text) {
                 Role.VOLUMES,
                 List.of(snapshot.map(SnapshotName::volume).orElse(name)),
                 (snapshot.isPresent() ? "snapshot " : "volume ") + name + " " + change);
+    }
+
+    private static String published(Command.PublishVolume c) {
+        if (c.only()) {
+            return "was published only to " + c.node();
+        }
+        return "was published to "
+                + c.node()
+                + c.requireAuthentication()
+                        .map(required ->
+                                required
+                                        ? ", which must authenticate"
+                                        : ", without requiring authentication")
+                        .orElse("");
     }
 
     private static CommandScope snapshots(List<Command.WantedSnapshot> wanted) {

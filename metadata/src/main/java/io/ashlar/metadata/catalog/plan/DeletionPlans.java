@@ -64,7 +64,7 @@ final class DeletionPlans {
         Event.VolumeDeleted deletion = permanent(tables, leader, c);
         VolumeRow row = LeasePlans.volume(tables, deletion.volume());
         Optional<Period> period = DeletionRule.period(tables, row);
-        if (period.isEmpty() && !row.recoverable()) {
+        if (c.permanent() || (period.isEmpty() && !row.recoverable())) {
             return new Proposed(deletion);
         }
         long now = leader.clockMillis();
@@ -74,7 +74,7 @@ final class DeletionPlans {
     }
 
     /** Checks a deletion, and returns the event that deletes the volume permanently. */
-    static Event.VolumeDeleted permanent(
+    private static Event.VolumeDeleted permanent(
             TablesView tables, LeaderView leader, Command.DeleteVolume c) {
         if (c.snapshots() && c.keepSnapshots()) {
             throw Refusal.invalid(

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.metadata.api.Command.OverrideInSync.Loss;
 import static io.ashlar.metadata.catalog.plan.Decision.Answered;
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
@@ -36,15 +37,9 @@ final class OverridePlans {
     private OverridePlans() {}
 
     static Decision override(TablesView tables, LeaderView leader, Command.OverrideInSync c) {
-        return override(tables, leader, c, false);
-    }
-
-    static Decision override(TablesView tables, LeaderView leader, Command.OverrideWithZeros c) {
-        return override(tables, leader, c.override(), true);
-    }
-
-    private static Decision override(
-            TablesView tables, LeaderView leader, Command.OverrideInSync c, boolean acceptZeros) {
+        if (c.accepted() == Loss.UNFLUSHED_WRITES) {
+            checkLosesNoFlushedWrite(tables, leader, c);
+        }
         checkText("operator", c.operator(), MAX_OPERATOR);
         checkText("reason", c.reason(), MAX_REASON);
         ExtentRow row =
@@ -65,7 +60,8 @@ final class OverridePlans {
         VolumeRow volume = tables.volumes().require(row.volume());
         if (!row.current().contains(c.mirror())) {
             PromotionCheck check = new PromotionCheck(tables, leader, volume, row);
-            if (check.examine(c.mirror(), acceptZeros) == MirrorContent.MISSING) {
+            if (check.examine(c.mirror(), c.accepted() == Loss.MISSING_BLOCKS)
+                    == MirrorContent.MISSING) {
                 abandoned.add(c.mirror()); // both kept and abandoned: it is recreated
             }
         }
@@ -85,7 +81,8 @@ final class OverridePlans {
                                 c.atMillis())));
     }
 
-    static Decision resume(TablesView tables, LeaderView leader, Command.OverrideInSync c) {
+    private static void checkLosesNoFlushedWrite(
+            TablesView tables, LeaderView leader, Command.OverrideInSync c) {
         Optional<ExtentRow> row =
                 tables.extents()
                         .get(c.extent())
@@ -103,7 +100,6 @@ final class OverridePlans {
                                 .formatted(c.extent()));
             }
         }
-        return override(tables, leader, c);
     }
 
     private static boolean repeats(Command.OverrideInSync c, OverrideRecord made) {

@@ -95,28 +95,13 @@ final class PublicationPlans {
 
     private PublicationPlans() {}
 
-    static Decision publish(TablesView tables, Command.PublishVolume c) {
-        return publish(tables, Target.named(tables, c.volume()), c);
-    }
-
-    static Decision publish(TablesView tables, LeaderView leader, Command.PublishToHost c) {
-        Command.PublishVolume plain =
-                new Command.PublishVolume(c.volume(), c.host(), c.readOnly(), c.shared());
-        RewritePlans.checkPublication(tables, plain);
-        return publish(
-                tables, leader, Target.named(tables, c.volume()), plain, c.requireAuthentication());
-    }
-
-    static Decision publish(TablesView tables, LeaderView leader, Command.PublishOnly c) {
-        Command.PublishVolume plain = c.publication();
-        RewritePlans.checkPublication(tables, plain);
-        Target target = Target.named(tables, plain.volume()).keepingOnly(plain.node());
-        return c.setsAuthentication()
-                ? publish(tables, leader, target, plain, c.requireAuthentication())
-                : publish(tables, target, plain);
-    }
-
-    private static Decision publish(TablesView tables, Target target, Command.PublishVolume c) {
+    static Decision publish(TablesView tables, LeaderView leader, Command.PublishVolume c) {
+        RewritePlans.checkPublication(tables, c);
+        Target named = Target.named(tables, c.volume());
+        Target target = c.only() ? named.keepingOnly(c.node()) : named;
+        if (c.requireAuthentication().isPresent()) {
+            return publish(tables, leader, target, c, c.requireAuthentication().get());
+        }
         return added(tables, target, c)
                 .map(target::changedTo)
                 .orElseGet(() -> target.withoutAddition(tables));

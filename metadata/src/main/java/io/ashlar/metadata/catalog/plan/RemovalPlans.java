@@ -36,12 +36,7 @@ final class RemovalPlans {
     private RemovalPlans() {}
 
     static Decision server(TablesView tables, LeaderView leader, Command.RemoveServer c) {
-        Decision removal = server(tables, c.server());
-        new LastPathRule(tables, leader, ServerPlans.server(tables, c.server())).checkRemoval();
-        return removal;
-    }
-
-    static Decision server(TablesView tables, ServerId server) {
+        ServerId server = c.server();
         ServerRow row = ServerPlans.server(tables, server);
         if (row.state() == ServerState.ALIVE) {
             throw Refusal.inUse(
@@ -52,6 +47,9 @@ final class RemovalPlans {
                 tables,
                 "server '" + server + "'",
                 Views.devicesOf(tables, server).map(DeviceRow::id).collect(Collectors.toSet()));
+        if (!c.force()) {
+            new LastPathRule(tables, leader, row).checkRemoval();
+        }
         return new Proposed(new Event.ServerRemoved(server, row.nonce()));
     }
 

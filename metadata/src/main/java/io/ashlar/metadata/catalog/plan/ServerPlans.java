@@ -192,16 +192,12 @@ final class ServerPlans {
 
     static Decision drain(TablesView tables, LeaderView leader, Command.DrainServer c) {
         ServerRow row = server(tables, c.server());
-        if (c.draining() && !row.draining()) {
+        if (c.draining() && !row.draining() && !c.force()) {
             new LastPathRule(tables, leader, row).check("be drained");
         }
-        return drain(tables, c.server(), c.draining());
-    }
-
-    static Decision drain(TablesView tables, ServerId server, boolean draining) {
-        return server(tables, server).draining() == draining
+        return row.draining() == c.draining()
                 ? new Answered(new Answer.Done())
-                : new Proposed(new Event.ServerDraining(server, draining));
+                : new Proposed(new Event.ServerDraining(c.server(), c.draining()));
     }
 
     static Decision expire(TablesView tables, Command.ExpireServer c) {

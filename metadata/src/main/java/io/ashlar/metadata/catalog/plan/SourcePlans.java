@@ -40,8 +40,7 @@ final class SourcePlans {
             LeaderView leader,
             Command.CreateFromSource c,
             Function<Command, Decision> planner) {
-        if (!(c.creation() instanceof Command.CreateVolume
-                || c.creation() instanceof Command.CreateWithSettings)) {
+        if (!(c.creation() instanceof Command.CreateVolume)) {
             throw Refusal.invalid("only a new, empty volume can have an external source");
         }
         Decision creation = planner.apply(c.creation());

@@ -29,9 +29,8 @@ final class TokenPlans {
 
     private TokenPlans() {}
 
-    static Decision create(
-            TablesView tables, LeaderView leader, Command.CreateToken c, StorageQuota storage) {
-        check(c, storage);
+    static Decision create(TablesView tables, LeaderView leader, Command.CreateToken c) {
+        check(c);
         long now = leader.clockMillis();
         List<TokenRow> all = tables.tokens().rows();
         for (TokenRow row : all) {
@@ -62,12 +61,13 @@ final class TokenPlans {
                                 c.quota(),
                                 now,
                                 now + c.lifetime().toMillis())
-                        .withStorage(storage);
+                        .withStorage(c.storage());
         StorageQuotaRule.checkNew(tables, leader, token);
         return new Proposed(new Event.TokenCreated(token));
     }
 
-    private static void check(Command.CreateToken c, StorageQuota storage) {
+    private static void check(Command.CreateToken c) {
+        StorageQuota storage = c.storage();
         VolumePlans.checkName("token", c.name());
         if (!HASH.matcher(c.hash()).matches()) {
             throw Refusal.invalid("a token's hash must be 64 lower-case hexadecimal digits");

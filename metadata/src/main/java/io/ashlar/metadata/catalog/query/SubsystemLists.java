@@ -23,15 +23,6 @@ public final class SubsystemLists {
 
     private SubsystemLists() {}
 
-    /** Omits the subsystems that the servers which send this query cannot serve. */
-    public static Answer answer(TablesView tables, Query.ListSubsystems q) {
-        return new Answer.Subsystems(
-                list(tables, q.hostNqn()).stream()
-                        .filter(one -> !one.nqn().isNumbered() && !one.requiresAuthentication())
-                        .map(one -> new Answer.Subsystem(one.nqn().base(), one.ports()))
-                        .toList());
-    }
-
     public static Answer answer(TablesView tables, Query.ListPublished q) {
         return new Answer.Published(list(tables, q.hostNqn()));
     }

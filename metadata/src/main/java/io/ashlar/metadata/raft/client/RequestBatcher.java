@@ -125,9 +125,8 @@ public final class RequestBatcher<T> {
      * name.
      */
     public static boolean accepts(Command command) {
-        return command instanceof Command.CreateVolume
-                || (command instanceof Command.OnBehalf wrapped
-                        && wrapped.command() instanceof Command.CreateVolume)
+        return isPlainCreation(
+                        command instanceof Command.OnBehalf wrapped ? wrapped.command() : command)
                 || command instanceof Command.ReleaseLease
                 || (command instanceof Command.AcquireLease acquire && !acquire.force());
     }
@@ -145,5 +144,9 @@ public final class RequestBatcher<T> {
             case Ask.Decide(Command command) -> accepts(command);
             case Ask.Locate(), Ask.Abilities() -> false;
         };
+    }
+
+    private static boolean isPlainCreation(Command command) {
+        return command instanceof Command.CreateVolume creation && creation.settings().isEmpty();
     }
 }

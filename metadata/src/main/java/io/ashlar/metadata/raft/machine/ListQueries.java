@@ -58,7 +58,6 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ListDrills
                 || query instanceof Query.NextDrill
                 || (query instanceof Query.ListOperations list && list.id().isEmpty())
-                || query instanceof Query.ListSubsystems
                 || query instanceof Query.ListPublished
                 || query instanceof Query.ListHostPaths
                 || query instanceof Query.ShowServerPaths
@@ -67,7 +66,6 @@ final class ListQueries implements AutoCloseable {
                 || query instanceof Query.ShowVolumeUsage
                 || query instanceof Query.ListMirrors
                 || query instanceof Query.ReadNews
-                || query instanceof Query.ReadOlderNews
                 || query instanceof Query.ReadOlderNewsPage
                 || query instanceof Query.FindSnapshots
                 || query instanceof Query.ShowContents

@@ -323,11 +323,11 @@ public final class BackupRestore {
                 VolumeDeletion.discard(
                         cluster,
                         new Command.DeleteVolume(
-                                name,
-                                /* force= */ true,
-                                /* snapshots= */ false,
-                                /* keepSnapshots= */ false,
-                                Optional.of(id)));
+                                        name,
+                                        /* force= */ true,
+                                        /* snapshots= */ false,
+                                        /* keepSnapshots= */ false)
+                                .expecting(id));
             }
         }
     }

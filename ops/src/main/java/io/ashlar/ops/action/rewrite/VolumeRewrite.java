@@ -372,8 +372,7 @@ public final class VolumeRewrite {
             RewriteRow row = attempt.row();
             if (row.progress().undo() == Undo.DELETION) {
                 cluster.submit(
-                        new Command.DeleteVolume(name, true, false, false, Optional.of(id)),
-                        Answer.Done.class);
+                        new Command.DeleteVolume(name, true).expecting(id), Answer.Done.class);
                 RestoreHolds.release(cluster, row.id(), row.source(), warnings);
                 return new UndoReport(name, true, 0, List.of());
             }

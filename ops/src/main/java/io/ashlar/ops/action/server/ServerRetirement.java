@@ -3,7 +3,6 @@ package io.ashlar.ops.action.server;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.cluster.Answers;
 
@@ -19,21 +18,14 @@ public final class ServerRetirement {
     }
 
     public void drain(boolean force) {
-        submit(new Command.DrainServer(server, true), new Command.ForceDrainServer(server), force);
+        submit(new Command.DrainServer(server, true, force));
     }
 
     public void remove(boolean force) {
-        submit(new Command.RemoveServer(server), new Command.ForceRemoveServer(server), force);
+        submit(new Command.RemoveServer(server, force));
     }
 
-    private void submit(Command checked, Command forced, boolean force) {
-        // A leader of an earlier version has no check to skip.
-        if (!force || Rejections.ifSupported(() -> submit(forced)).isEmpty()) {
-            Answer.Done _ = submit(checked);
-        }
-    }
-
-    private Answer.Done submit(Command command) {
-        return Answers.submitWhenReady(cluster, command, Answer.Done.class);
+    private void submit(Command command) {
+        Answers.submitWhenReady(cluster, command, Answer.Done.class);
     }
 }

@@ -309,14 +309,14 @@ public final class SiteResume {
             MirrorId member =
                     extent.inSync().stream().filter(kept::contains).findFirst().orElseThrow();
             metadata.submit(
-                    new Command.ResumeInSync(
-                            new Command.OverrideInSync(
-                                    extent.id(),
-                                    extent.setVersion(),
-                                    member,
-                                    operator,
-                                    REASON,
-                                    System.currentTimeMillis())),
+                    new Command.OverrideInSync(
+                            extent.id(),
+                            extent.setVersion(),
+                            member,
+                            operator,
+                            REASON,
+                            System.currentTimeMillis(),
+                            Command.OverrideInSync.Loss.UNFLUSHED_WRITES),
                     Answer.Done.class);
         }
     }

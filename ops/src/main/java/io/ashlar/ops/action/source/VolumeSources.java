@@ -153,11 +153,11 @@ public final class VolumeSources {
             VolumeDeletion.discard(
                     cluster,
                     new Command.DeleteVolume(
-                            name,
-                            /* force= */ false,
-                            /* snapshots= */ false,
-                            /* keepSnapshots= */ false,
-                            Optional.of(volume.id())));
+                                    name,
+                                    /* force= */ false,
+                                    /* snapshots= */ false,
+                                    /* keepSnapshots= */ false)
+                            .expecting(volume.id()));
         } catch (StorageException e) {
             if (!stored.isEmpty()) {
                 cluster.submit(new Command.ChangeSettings(name, stored), Answer.Volume.class);

@@ -73,19 +73,16 @@ public final class VolumeCreation {
         VolumePolicy policy = given.applyTo(base);
         Command.CreateVolume command =
                 new Command.CreateVolume(
-                                UUID.randomUUID(),
-                                name,
-                                sizeBytes,
-                                extentBytes,
-                                policy,
-                                blockBytes,
-                                Map.of())
-                        .withLabels(labels);
+                        UUID.randomUUID(),
+                        name,
+                        sizeBytes,
+                        extentBytes,
+                        policy,
+                        blockBytes,
+                        labels,
+                        Map.of());
         VolumeSettings stored = given.in(VolumeSetting.Storage.TABLE).only(given::isSet);
-        Command creation =
-                stored.isEmpty()
-                        ? command
-                        : new Command.CreateWithSettings(command, stored.toText());
+        Command creation = command.withSettings(stored.toText());
         boolean compressed = VolumeCompression.of(labels) == VolumeCompression.ZSTD;
         Function<Command, VolumeView> submit = each -> submit(each, policy);
         return source.map(from -> from.create(metadata, creation, extentBytes, compressed, submit))
@@ -112,11 +109,7 @@ public final class VolumeCreation {
         VolumeSettings stored =
                 given.in(VolumeSetting.Storage.TABLE)
                         .only(setting -> given.isSet(setting) || setting.isInheritedByCopies());
-        return submit(
-                stored.isEmpty()
-                        ? command
-                        : new Command.CloneWithSettings(command, stored.toText()),
-                policy);
+        return submit(command.withSettings(stored.toText()), policy);
     }
 
     private VolumeView submit(Command command, VolumePolicy policy) {

@@ -61,15 +61,9 @@ public final class VolumeDeletion {
      * @throws StorageException {@code IN_USE} if clients stay attached
      */
     public Answer.Done run(DeleteVolume command, Consumer<String> warnings) {
-        return run(command, /* permanently= */ false, warnings);
-    }
-
-    /** Like {@link #run(DeleteVolume, Consumer)}, and can skip the undelete period. */
-    public Answer.Done run(DeleteVolume command, boolean permanently, Consumer<String> warnings) {
         Optional<RewriteRow> restore = restoreOf(command.name());
-        Command deletion = permanently ? new Command.DeletePermanently(command) : command;
         Answer.Done done =
-                Heartbeats.outwait(() -> Answers.expect(submit(deletion), Answer.Done.class));
+                Heartbeats.outwait(() -> Answers.expect(submit(command), Answer.Done.class));
         restore.ifPresent(row -> RestoreHolds.release(cluster, row.id(), row.source(), warnings));
         return done;
     }
@@ -80,7 +74,7 @@ public final class VolumeDeletion {
      */
     public static void discard(MetadataClient metadata, DeleteVolume command) {
         try {
-            metadata.submit(new Command.DeletePermanently(command), Answer.Done.class);
+            metadata.submit(command.permanently(), Answer.Done.class);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.DENIED) {
                 throw e;

@@ -98,15 +98,17 @@ public final class VolumeOverride {
         VolumeView view = view();
         ExtentRow extent = extent(view);
         OverrideReport report = report(view, extent, true);
-        OverrideInSync override =
+        Command command =
                 new OverrideInSync(
                         extent.id(),
                         extent.setVersion(),
                         chosen,
                         operator,
                         reason,
-                        System.currentTimeMillis());
-        Command command = acceptZeros ? new Command.OverrideWithZeros(override) : override;
+                        System.currentTimeMillis(),
+                        acceptZeros
+                                ? OverrideInSync.Loss.MISSING_BLOCKS
+                                : OverrideInSync.Loss.FLUSHED_WRITES);
         Polling polling = new Polling();
         Answer answer = metadata.submit(command);
         while (awaitsReport(answer, report) && !polling.exceeds(REPORT_TIMEOUT)) {

@@ -66,14 +66,8 @@ public final class VolumePublication {
 
     private Command command(
             String node, boolean readOnly, boolean shared, Optional<Boolean> requireAuth) {
-        Command.PublishVolume plain = new Command.PublishVolume(volume, node, readOnly, shared);
-        if (replacesOthers) {
-            return new Command.PublishOnly(
-                    plain, requireAuth.isPresent(), requireAuth.orElse(false));
-        }
-        return requireAuth.isPresent()
-                ? new Command.PublishToHost(volume, node, readOnly, shared, requireAuth.get())
-                : plain;
+        return new Command.PublishVolume(
+                volume, node, readOnly, shared, requireAuth, replacesOthers);
     }
 
     /** Publishes the volume to a node, and returns the NBD export name that the node must use. */

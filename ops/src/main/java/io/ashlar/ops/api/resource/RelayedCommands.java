@@ -54,7 +54,6 @@ final class RelayedCommands {
                 CHANGE_CLUSTER,
                 List.of(
                         Command.DrainServer.class,
-                        Command.ForceDrainServer.class,
                         Command.DrainDevice.class,
                         Command.FinalizeUpgrade.class,
                         Command.EnterMaintenance.class,
@@ -75,20 +74,12 @@ final class RelayedCommands {
                         Command.ChangeSettings.class,
                         Command.UndeleteVolume.class,
                         Command.PublishVolume.class,
-                        Command.PublishToHost.class,
-                        Command.PublishOnly.class,
                         Command.UnpublishVolume.class,
                         Command.LabelSnapshot.class,
                         Command.DeleteSnapshot.class,
                         Command.CancelOperation.class));
         checked(Command.CreateVolume.class, this::creation);
-        checked(
-                Command.CreateWithSettings.class,
-                c -> new Command.CreateWithSettings(creation(c.creation()), c.settings()));
         checked(Command.CloneSnapshot.class, this::cloning);
-        checked(
-                Command.CloneWithSettings.class,
-                c -> new Command.CloneWithSettings(cloning(c.creation()), c.settings()));
         checked(Command.ConfigureVolume.class, this::policyChange);
         checked(Command.SetLabels.class, this::labelChange);
         checked(
@@ -103,10 +94,6 @@ final class RelayedCommands {
                 Command.DeleteVolume.class,
                 CHANGE_VOLUMES,
                 c -> new VolumeDeletion(group, group::tls).run(c, LOG::warn));
-        rules.allow(
-                Command.DeletePermanently.class,
-                CHANGE_VOLUMES,
-                c -> new VolumeDeletion(group, group::tls).run(c.deletion(), true, LOG::warn));
         rules.allow(Command.IfMatch.class, CHANGE_VOLUMES, this::conditional);
     }
 
@@ -179,7 +166,8 @@ final class RelayedCommands {
                 c.extentBytes(),
                 c.policy(),
                 c.blockBytes(),
-                labels(c.labels()));
+                labels(c.labels()),
+                c.settings());
     }
 
     /** The metadata group gives a clone its parent's key. */
@@ -191,7 +179,8 @@ final class RelayedCommands {
                 c.name(),
                 c.sizeBytes(),
                 c.policy().withKey(Optional.empty()),
-                labels(c.labels()));
+                labels(c.labels()),
+                c.settings());
     }
 
     /** Puts back the volume's key, which answers hide. */

@@ -323,8 +323,9 @@ final class VolumeRoutes {
                                 call.volume(),
                                 call.flag(FORCE),
                                 call.flag(SNAPSHOTS),
-                                call.flag(KEEP_SNAPSHOTS)),
-                        call.flag(PURGE),
+                                call.flag(KEEP_SNAPSHOTS),
+                                Optional.empty(),
+                                call.flag(PURGE)),
                         LOG::warn);
     }
 

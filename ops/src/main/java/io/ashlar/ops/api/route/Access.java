@@ -57,7 +57,7 @@ public enum Access {
                     Query.ShowUsage _,
                     Query.ListOperations _ ->
                     READ;
-            case Query.ReadNews _, Query.ReadOlderNews _, Query.ReadOlderNewsPage _ -> READ;
+            case Query.ReadNews _, Query.ReadOlderNewsPage _ -> READ;
             case Query.ListVolumes _,
                     Query.ListDeletedVolumes _,
                     Query.ShowVolume _,

@@ -64,7 +64,7 @@ final class TenantQueries {
             case Query.ShowUsage q -> usage(q);
             case Query.ReadNews q -> events(q);
             // ReadNews includes the older events.
-            case Query.ReadOlderNews _, Query.ReadOlderNewsPage _ -> new Answer.News(List.of(), 0);
+            case Query.ReadOlderNewsPage _ -> new Answer.News(List.of(), 0);
             case Query.ListOperations q -> operations(q);
             case Query.ListVolumes q -> volumes(q);
             case Query.ListDeletedVolumes q ->

@@ -269,12 +269,8 @@ public final class Claims {
                 && schedules.ownsAllSnapshots(found.get())) {
             // In one step, so that an undelete brings back the schedule and its snapshots.
             Command.DeleteVolume whole =
-                    new Command.DeleteVolume(
-                            volume,
-                            /* force= */ false,
-                            /* snapshots= */ true,
-                            /* keepSnapshots= */ false,
-                            found.map(VolumeRow::id));
+                    new Command.DeleteVolume(volume, /* force= */ false, /* snapshots= */ true)
+                            .expecting(found.get().id());
             new VolumeDeletion(cluster.access(), cluster.access()::tls).run(whole, LOG::warn);
         } else {
             List<SnapshotName> points =

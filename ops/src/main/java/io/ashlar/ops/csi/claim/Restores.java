@@ -205,11 +205,11 @@ public final class Restores implements AutoCloseable {
             VolumeDeletion.discard(
                     cluster.access(),
                     new Command.DeleteVolume(
-                            volume.name(),
-                            /* force= */ false,
-                            /* snapshots= */ true,
-                            /* keepSnapshots= */ false,
-                            Optional.of(volume.id())));
+                                    volume.name(),
+                                    /* force= */ false,
+                                    /* snapshots= */ true,
+                                    /* keepSnapshots= */ false)
+                            .expecting(volume.id()));
         }
     }
 

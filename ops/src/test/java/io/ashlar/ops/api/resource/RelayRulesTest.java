@@ -18,17 +18,17 @@ class RelayRulesTest {
             """
             AcquireLease AddToReplication AdoptIdentity AdvanceReplication AdvanceSnapshot
             AdvertiseNvme ChangeMembers ChangeRole Configure ConfigureDeletion
-            ConfigureReplication CreateDrillVolume CreateJoinToken CreateLimitedToken
+            ConfigureReplication CreateDrillVolume CreateJoinToken
             CreateReplication CreateToken DeleteDrillVolume DeleteReplication DropPoints EndDrill
             EndJob EndRewrite EnrolMachine ExpireMaintenance ExpireRequests ExpireServer
             ExpireSnapshot
-            FireSchedule ForceRemoveServer FormCluster GiveUpSnapshot HoldSnapshot MatchVolumes
-            MoveMirrors OnBehalf OriginCopied OverrideInSync OverrideWithZeros PlanMirrors
+            FireSchedule FormCluster GiveUpSnapshot HoldSnapshot MatchVolumes
+            MoveMirrors OnBehalf OriginCopied OverrideInSync PlanMirrors
             RecordBackup RecordFlushes RecordIdle RecordIdleExtents RecordPeerSettings
             RecordRequest RecordTrimmed RegisterRunner RegisterServer ReleaseHold ReleaseLease
             RelistMirror RemoveDevice RemoveMachine RemoveRemote RemoveRunner RemoveServer
             RemoveStore ReportCertificates ReportDevice ReportPeriod ReportRemote ReportRollback
-            RestoreMachines ResumeInSync ReturnServer RevokeJoinToken RevokeToken ServePeer
+            RestoreMachines ReturnServer RevokeJoinToken RevokeToken ServePeer
             SetDeviceClass SetDeviceSlow SetHostVolumes SetRemote SetStore SnapshotTaken
             StartDrill StartJob StartOperation StartRewrite SwitchBalancer UpdateOperation
             UpdateRewrite

@@ -41,7 +41,7 @@ class TokenClientTest {
             """
             CompareSettings CopyTables Heartbeat ListHolds ListInSyncMirrors ListMirrors
             ListNeglected ListOverrideCandidates ListProtectedStores ListPublished ListRemotes
-            ListReplanned ListRewrites ListSubsystems ListTokens ListUnusedLeases NextDrill
+            ListReplanned ListRewrites ListTokens ListUnusedLeases NextDrill
             ReadStore ReportPaths ReportSizes RunnerHeartbeat SelectNeededMirrors ShowSpace
             ListHostKeys ListReceivers ReportClients ShowAvoided ListSources NodeHeartbeat ShowNode
             ReportProblems ListStores

@@ -572,8 +572,7 @@ class ClaimsTest {
                                         "pvc-1",
                                         Map.of(Labels.RESTORING, restore),
                                         Set.of(restoredBy))
-                                : new Command.DeleteVolume(
-                                        "pvc-1", false, false, false, Optional.empty()));
+                                : new Command.DeleteVolume("pvc-1", false));
         assertRefused(Status.ABORTED, "must begin again", parameters);
     }
 
