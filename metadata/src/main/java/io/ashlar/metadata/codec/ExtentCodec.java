@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * Encodes and decodes the values that a volume has for each extent. A failover reads thousands of
- * them, which {@link RecordMapper} would do several times more slowly.
+ * them, which {@link RecordMapper} would do more slowly.
  */
 final class ExtentCodec {
 

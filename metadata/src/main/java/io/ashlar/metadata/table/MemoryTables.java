@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** The tables as sorted maps in memory, for the simulator and tests. Not thread-safe. */
-public final class MemoryTables extends DeclaredTables implements Tables {
+public final class MemoryTables extends DeclaredTables {
 
     private NewsRange newsRange = NewsRange.EMPTY;
     private Tally tally = Tally.NOTHING;

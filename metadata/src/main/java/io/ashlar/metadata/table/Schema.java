@@ -78,21 +78,11 @@ public final class Schema {
 
     /** See {@link TablesView#volumes()}. */
     public static final TableSpec<VolumeId, VolumeRow> VOLUMES =
-            declare(
-                    "volumes",
-                    KeyFormat.VOLUME,
-                    message(VolumeRow.class),
-                    Schema::formatOfVolume,
-                    TablesView::volumes);
+            declare("volumes", KeyFormat.VOLUME, message(VolumeRow.class), Schema::formatOfVolume);
 
     /** See {@link TablesView#names()}. */
     public static final TableSpec<String, VolumeId> NAMES =
-            declare(
-                    "names",
-                    KeyFormat.TEXT,
-                    KeyFormat.VOLUME.layout(),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::names);
+            declare("names", KeyFormat.TEXT, KeyFormat.VOLUME.layout(), StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#requests()}. */
     public static final TableSpec<UUID, VolumeId> REQUESTS =
@@ -100,8 +90,7 @@ public final class Schema {
                     "requests",
                     KeyFormat.RANDOM_ID,
                     KeyFormat.VOLUME.layout(),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::requests);
+                    StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#extents()}. */
     public static final TableSpec<ExtentId, ExtentRow> EXTENTS =
@@ -112,8 +101,7 @@ public final class Schema {
                     row ->
                             row.losses().told().isEmpty()
                                     ? StorageFormat.ORIGINAL
-                                    : StorageFormat.SAFE_DEFAULTS,
-                    TablesView::extents);
+                                    : StorageFormat.SAFE_DEFAULTS);
 
     /** See {@link TablesView#locations()}. */
     public static final TableSpec<MirrorId, LocationRow> LOCATIONS =
@@ -121,8 +109,7 @@ public final class Schema {
                     "locations",
                     KeyFormat.MIRROR,
                     message(LocationRow.class),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::locations);
+                    StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#servers()}. */
     public static final TableSpec<ServerId, ServerRow> SERVERS =
@@ -133,8 +120,7 @@ public final class Schema {
                     row ->
                             row.nvme().isPresent()
                                     ? StorageFormat.NVME_AND_API
-                                    : StorageFormat.ORIGINAL,
-                    TablesView::servers);
+                                    : StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#devices()}. */
     public static final TableSpec<DeviceId, DeviceRow> DEVICES =
@@ -145,17 +131,11 @@ public final class Schema {
                     row ->
                             row.deviceClass().isPresent() || row.draining()
                                     ? StorageFormat.MIRROR_RULES
-                                    : StorageFormat.ORIGINAL,
-                    TablesView::devices);
+                                    : StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#usage()}. */
     public static final TableSpec<DeviceId, Usage> USAGE =
-            declare(
-                    "usage",
-                    KeyFormat.DEVICE,
-                    message(Usage.class),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::usage);
+            declare("usage", KeyFormat.DEVICE, message(Usage.class), StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#placed()}. */
     public static final TableSpec<DeviceMirror, VolumeExtent> PLACED =
@@ -172,8 +152,7 @@ public final class Schema {
                                             new VolumeId(in.number()),
                                             new ExtentId(in.number()),
                                             (int) in.number())),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::placed);
+                    StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#held()}. */
     public static final TableSpec<ServerVolume, Long> HELD =
@@ -181,8 +160,7 @@ public final class Schema {
                     "held",
                     KeyFormat.SERVER_VOLUME,
                     KeyFormat.NUMBER.layout(),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::held);
+                    StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#published()}. */
     public static final TableSpec<HostSubsystem, Long> PUBLISHED =
@@ -190,8 +168,7 @@ public final class Schema {
                     "published",
                     KeyFormat.HOST_SUBSYSTEM,
                     KeyFormat.NUMBER.layout(),
-                    _ -> StorageFormat.NVME_AND_API,
-                    TablesView::published);
+                    StorageFormat.NVME_AND_API);
 
     /** See {@link TablesView#unsettled()}. */
     public static final TableSpec<ExtentId, VolumeId> UNSETTLED =
@@ -199,8 +176,7 @@ public final class Schema {
                     "unsettled",
                     KeyFormat.EXTENT,
                     KeyFormat.VOLUME.layout(),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::unsettled);
+                    StorageFormat.ORIGINAL);
 
     /** The clones of each snapshot; see {@link TablesView#heirs()}. */
     public static final TableSpec<SnapshotHeir, VolumeId> CLONES =
@@ -208,8 +184,7 @@ public final class Schema {
                     "heirs",
                     KeyFormat.SNAPSHOT_CLONE,
                     KeyFormat.VOLUME.layout(),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::heirs);
+                    StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#snapshots()}. */
     public static final TableSpec<SnapshotKey, SnapshotRow> SNAPSHOTS =
@@ -220,8 +195,7 @@ public final class Schema {
                     row ->
                             RequiredAuthentication.isRecordedIn(row.publications())
                                     ? StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION
-                                    : StorageFormat.SNAPSHOTS,
-                    TablesView::snapshots);
+                                    : StorageFormat.SNAPSHOTS);
 
     /** See {@link TablesView#planned()}. */
     public static final TableSpec<SnapshotId, VolumeId> PLANNED =
@@ -229,8 +203,7 @@ public final class Schema {
                     "planned",
                     KeyFormat.SNAPSHOT,
                     KeyFormat.VOLUME.layout(),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::planned);
+                    StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#ended()}. */
     public static final TableSpec<Long, EndedSnapshot> ENDED =
@@ -241,8 +214,7 @@ public final class Schema {
                             (out, row) ->
                                     KeyFormat.writeSnapshot(out, row.key()).number(row.number()),
                             Schema::readEnded),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::ended);
+                    StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#schedules()}. */
     public static final TableSpec<Long, ScheduleRow> SCHEDULES =
@@ -250,26 +222,15 @@ public final class Schema {
                     "schedules",
                     KeyFormat.NUMBER,
                     message(ScheduleRow.class),
-                    _ -> StorageFormat.SNAPSHOTS,
-                    TablesView::schedules);
+                    StorageFormat.SNAPSHOTS);
 
     /** See {@link TablesView#jobs()}. */
     public static final TableSpec<Long, JobRow> JOBS =
-            declare(
-                    "jobs",
-                    KeyFormat.NUMBER,
-                    message(JobRow.class),
-                    _ -> StorageFormat.SNAPSHOTS,
-                    TablesView::jobs);
+            declare("jobs", KeyFormat.NUMBER, message(JobRow.class), StorageFormat.SNAPSHOTS);
 
     /** See {@link TablesView#runners()}. */
     public static final TableSpec<Long, RunnerRow> RUNNERS =
-            declare(
-                    "runners",
-                    KeyFormat.NUMBER,
-                    message(RunnerRow.class),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::runners);
+            declare("runners", KeyFormat.NUMBER, message(RunnerRow.class), StorageFormat.ORIGINAL);
 
     /** See {@link TablesView#backups()}. */
     public static final TableSpec<VolumeId, BackupRow> BACKUPS =
@@ -280,8 +241,7 @@ public final class Schema {
                     row ->
                             row.otherStores().isEmpty()
                                     ? StorageFormat.ORIGINAL
-                                    : StorageFormat.SAFE_DEFAULTS,
-                    TablesView::backups);
+                                    : StorageFormat.SAFE_DEFAULTS);
 
     /** See {@link TablesView#formerNames()}. */
     public static final TableSpec<String, VolumeId> FORMER_NAMES =
@@ -289,17 +249,11 @@ public final class Schema {
                     "former_names",
                     KeyFormat.TEXT,
                     KeyFormat.VOLUME.layout(),
-                    _ -> StorageFormat.NVME_AND_API,
-                    TablesView::formerNames);
+                    StorageFormat.NVME_AND_API);
 
     /** See {@link TablesView#tokens()}. */
     public static final TableSpec<Long, TokenRow> TOKENS =
-            declare(
-                    "tokens",
-                    KeyFormat.NUMBER,
-                    message(TokenRow.class),
-                    Schema::formatOfToken,
-                    TablesView::tokens);
+            declare("tokens", KeyFormat.NUMBER, message(TokenRow.class), Schema::formatOfToken);
 
     /** See {@link TablesView#prefixUsage()}. */
     public static final TableSpec<String, Quota> PREFIX_USAGE =
@@ -307,8 +261,7 @@ public final class Schema {
                     "prefix_usage",
                     KeyFormat.TEXT,
                     message(Quota.class),
-                    _ -> StorageFormat.NVME_AND_API,
-                    TablesView::prefixUsage);
+                    StorageFormat.NVME_AND_API);
 
     /** See {@link TablesView#receipts()}. */
     public static final TableSpec<TokenKey, Receipt> RECEIPTS =
@@ -316,8 +269,7 @@ public final class Schema {
                     "receipts",
                     KeyFormat.TOKEN_KEY,
                     message(Receipt.class),
-                    _ -> StorageFormat.NVME_AND_API,
-                    TablesView::receipts);
+                    StorageFormat.NVME_AND_API);
 
     /** See {@link TablesView#receiptOrder()}. */
     public static final TableSpec<ReceiptNumber, UUID> RECEIPT_ORDER =
@@ -325,8 +277,7 @@ public final class Schema {
                     "receipt_order",
                     KeyFormat.RECEIPT_NUMBER,
                     KeyFormat.RANDOM_ID.layout(),
-                    _ -> StorageFormat.NVME_AND_API,
-                    TablesView::receiptOrder);
+                    StorageFormat.NVME_AND_API);
 
     /** See {@link TablesView#receiptRanges()}. */
     public static final TableSpec<Long, ReceiptRange> RECEIPT_RANGES =
@@ -336,8 +287,7 @@ public final class Schema {
                     new Layout<>(
                             (out, row) -> out.number(row.first()).number(row.next()),
                             in -> new ReceiptRange(in.number(), in.number())),
-                    _ -> StorageFormat.NVME_AND_API,
-                    TablesView::receiptRanges);
+                    StorageFormat.NVME_AND_API);
 
     /** See {@link TablesView#operations()}. */
     public static final TableSpec<TokenKey, StoredOperation> OPERATIONS =
@@ -345,8 +295,7 @@ public final class Schema {
                     "operations",
                     KeyFormat.TOKEN_KEY,
                     message(StoredOperation.class),
-                    _ -> StorageFormat.NVME_AND_API,
-                    TablesView::operations);
+                    StorageFormat.NVME_AND_API);
 
     /** See {@link TablesView#operationOwners()}. */
     public static final TableSpec<UUID, Long> OPERATION_OWNERS =
@@ -354,17 +303,11 @@ public final class Schema {
                     "operation_owners",
                     KeyFormat.RANDOM_ID,
                     KeyFormat.NUMBER.layout(),
-                    _ -> StorageFormat.NVME_AND_API,
-                    TablesView::operationOwners);
+                    StorageFormat.NVME_AND_API);
 
     /** See {@link TablesView#news()}. */
     public static final TableSpec<Long, NewsRow> NEWS =
-            declare(
-                    "news",
-                    KeyFormat.NUMBER,
-                    message(NewsRow.class),
-                    _ -> StorageFormat.ORIGINAL,
-                    TablesView::news);
+            declare("news", KeyFormat.NUMBER, message(NewsRow.class), StorageFormat.ORIGINAL);
 
     /** Maps a volume id to its rewrite that has not ended. */
     public static final TableSpec<VolumeId, RewriteRow> REWRITES =
@@ -406,8 +349,7 @@ public final class Schema {
                     row ->
                             row.settings().calendar().isPresent()
                                     ? StorageFormat.MACHINES
-                                    : StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION,
-                    _ -> new AbsentTable<>());
+                                    : StorageFormat.SELECTORS_DRILLS_AND_AUTHENTICATION);
 
     /** The volumes that match a selector, and the schedules that were derived for them. */
     public static final TableSpec<VolumeId, SelectedVolume> SELECTED =
@@ -566,8 +508,7 @@ public final class Schema {
                     "peer_settings",
                     KeyFormat.TEXT,
                     message(GroupSettings.class),
-                    row -> row.hasCalendars() ? StorageFormat.MACHINES : StorageFormat.DELETION,
-                    _ -> new AbsentTable<>());
+                    row -> row.hasCalendars() ? StorageFormat.MACHINES : StorageFormat.DELETION);
 
     /** The registered backup stores, by name. */
     public static final TableSpec<String, StoreRow> STORES =
@@ -636,8 +577,7 @@ public final class Schema {
                                             .anyMatch(saved ->
                                                     saved.settings().calendar().isPresent())
                                     ? StorageFormat.MACHINES
-                                    : StorageFormat.DELETION,
-                    _ -> new AbsentTable<>());
+                                    : StorageFormat.DELETION);
 
     /** The settings that are not in a volume's row. A volume with only defaults has no row here. */
     public static final TableSpec<VolumeId, SettingsRow> VOLUME_SETTINGS =
@@ -653,8 +593,7 @@ public final class Schema {
                     "deletion_settings",
                     KeyFormat.TEXT,
                     message(DeletionSettings.class),
-                    row -> row.explicit() ? StorageFormat.SAFE_DEFAULTS : StorageFormat.DELETION,
-                    _ -> new AbsentTable<>());
+                    row -> row.explicit() ? StorageFormat.SAFE_DEFAULTS : StorageFormat.DELETION);
 
     /** Has one row, if the cluster uses the built-in authority. */
     public static final TableSpec<String, MachineList> MACHINES =
@@ -678,17 +617,13 @@ public final class Schema {
     /** Declares a table whose first row raises the stored tables to this format. */
     private static <K, V> TableSpec<K, V> declare(
             String name, KeyFormat<K> key, RowFormat<V> row, StorageFormat format) {
-        return declare(name, key, row, _ -> format, _ -> new AbsentTable<>());
+        return declare(name, key, row, _ -> format);
     }
 
-    /** Declares a table that also has a released accessor. */
+    /** Declares a table in which the format depends on the row. */
     private static <K, V> TableSpec<K, V> declare(
-            String name,
-            KeyFormat<K> key,
-            RowFormat<V> row,
-            Function<V, StorageFormat> format,
-            Function<TablesView, TableView<K, V>> accessor) {
-        TableSpec<K, V> spec = new TableSpec<>(DECLARED.size(), name, key, row, format, accessor);
+            String name, KeyFormat<K> key, RowFormat<V> row, Function<V, StorageFormat> format) {
+        TableSpec<K, V> spec = new TableSpec<>(DECLARED.size(), name, key, row, format);
         DECLARED.add(spec);
         return spec;
     }

@@ -8,8 +8,6 @@ import java.util.function.Function;
  * @param index its position in {@link Schema#tables()}, which is not stored
  * @param name its name in the store
  * @param format the function that returns the lowest format that can store a given row
- * @param accessor the function that finds the table in an implementation of {@link TablesView} that
- *     has only the released accessors
  * @param <K> the key type
  * @param <V> the row type
  */
@@ -18,5 +16,4 @@ public record TableSpec<K, V>(
         String name,
         KeyFormat<K> key,
         RowFormat<V> row,
-        Function<V, StorageFormat> format,
-        Function<TablesView, TableView<K, V>> accessor) {}
+        Function<V, StorageFormat> format) {}

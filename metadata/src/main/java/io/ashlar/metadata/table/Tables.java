@@ -43,119 +43,146 @@ import java.util.UUID;
 public interface Tables extends TablesView {
 
     @Override
-    default <K, V> Table<K, V> table(TableSpec<K, V> spec) {
-        return (Table<K, V>) spec.accessor().apply(this);
+    <K, V> Table<K, V> table(TableSpec<K, V> spec);
+
+    @Override
+    default Table<VolumeId, VolumeRow> volumes() {
+        return table(Schema.VOLUMES);
     }
 
     @Override
-    Table<VolumeId, VolumeRow> volumes();
+    default Table<String, VolumeId> names() {
+        return table(Schema.NAMES);
+    }
 
     @Override
-    Table<String, VolumeId> names();
+    default Table<UUID, VolumeId> requests() {
+        return table(Schema.REQUESTS);
+    }
 
     @Override
-    Table<UUID, VolumeId> requests();
+    default Table<ExtentId, ExtentRow> extents() {
+        return table(Schema.EXTENTS);
+    }
 
     @Override
-    Table<ExtentId, ExtentRow> extents();
+    default Table<MirrorId, LocationRow> locations() {
+        return table(Schema.LOCATIONS);
+    }
 
     @Override
-    Table<MirrorId, LocationRow> locations();
+    default Table<ServerId, ServerRow> servers() {
+        return table(Schema.SERVERS);
+    }
 
     @Override
-    Table<ServerId, ServerRow> servers();
+    default Table<DeviceId, DeviceRow> devices() {
+        return table(Schema.DEVICES);
+    }
 
     @Override
-    Table<DeviceId, DeviceRow> devices();
+    default Table<DeviceId, Usage> usage() {
+        return table(Schema.USAGE);
+    }
 
     @Override
-    Table<DeviceId, Usage> usage();
+    default Table<DeviceMirror, VolumeExtent> placed() {
+        return table(Schema.PLACED);
+    }
 
     @Override
-    Table<DeviceMirror, VolumeExtent> placed();
+    default Table<ServerVolume, Long> held() {
+        return table(Schema.HELD);
+    }
 
     @Override
-    Table<ServerVolume, Long> held();
+    default Table<ExtentId, VolumeId> unsettled() {
+        return table(Schema.UNSETTLED);
+    }
 
     @Override
-    Table<ExtentId, VolumeId> unsettled();
-
-    @Override
-    Table<SnapshotHeir, VolumeId> heirs();
+    default Table<SnapshotHeir, VolumeId> heirs() {
+        return table(Schema.CLONES);
+    }
 
     @Override
     default Table<HostSubsystem, Long> published() {
-        return new AbsentTable<>();
+        return table(Schema.PUBLISHED);
     }
 
     @Override
-    Table<SnapshotKey, SnapshotRow> snapshots();
+    default Table<SnapshotKey, SnapshotRow> snapshots() {
+        return table(Schema.SNAPSHOTS);
+    }
 
     @Override
-    Table<SnapshotId, VolumeId> planned();
+    default Table<SnapshotId, VolumeId> planned() {
+        return table(Schema.PLANNED);
+    }
 
-    /** The default implementation discards all writes. */
     @Override
     default Table<Long, EndedSnapshot> ended() {
-        return new MemoryTables().ended();
+        return table(Schema.ENDED);
     }
 
     @Override
-    Table<Long, ScheduleRow> schedules();
+    default Table<Long, ScheduleRow> schedules() {
+        return table(Schema.SCHEDULES);
+    }
 
     @Override
     default Table<Long, JobRow> jobs() {
-        return new AbsentTable<>();
+        return table(Schema.JOBS);
     }
 
     @Override
     default Table<Long, RunnerRow> runners() {
-        return new AbsentTable<>();
+        return table(Schema.RUNNERS);
     }
 
     @Override
     default Table<VolumeId, BackupRow> backups() {
-        return new AbsentTable<>();
+        return table(Schema.BACKUPS);
     }
 
     @Override
     default Table<String, VolumeId> formerNames() {
-        return new AbsentTable<>();
+        return table(Schema.FORMER_NAMES);
     }
 
     @Override
     default Table<Long, TokenRow> tokens() {
-        return new AbsentTable<>();
+        return table(Schema.TOKENS);
     }
 
     @Override
     default Table<String, Quota> prefixUsage() {
-        return new AbsentTable<>();
+        return table(Schema.PREFIX_USAGE);
     }
 
     @Override
     default Table<TokenKey, Receipt> receipts() {
-        return new AbsentTable<>();
+        return table(Schema.RECEIPTS);
     }
 
     @Override
     default Table<ReceiptNumber, UUID> receiptOrder() {
-        return new AbsentTable<>();
+        return table(Schema.RECEIPT_ORDER);
     }
 
     @Override
     default Table<Long, ReceiptRange> receiptRanges() {
-        return new AbsentTable<>();
+        return table(Schema.RECEIPT_RANGES);
     }
 
     @Override
     default Table<TokenKey, StoredOperation> operations() {
-        return new AbsentTable<>();
+        return table(Schema.OPERATIONS);
     }
 
     @Override
     default Table<UUID, Long> operationOwners() {
-        return new AbsentTable<>();
+        return table(Schema.OPERATION_OWNERS);
     }
 
     @Override
@@ -174,7 +201,9 @@ public interface Tables extends TablesView {
     }
 
     @Override
-    Table<Long, NewsRow> news();
+    default Table<Long, NewsRow> news() {
+        return table(Schema.NEWS);
+    }
 
     /** Replaces the range of stored cluster events. */
     void putNewsRange(NewsRange range);

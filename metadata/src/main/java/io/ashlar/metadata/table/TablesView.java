@@ -44,44 +44,62 @@ import java.util.UUID;
 public interface TablesView {
 
     /** Returns a table of {@link Schema}. A new table needs no accessor of its own. */
-    default <K, V> TableView<K, V> table(TableSpec<K, V> spec) {
-        return spec.accessor().apply(this);
-    }
+    <K, V> TableView<K, V> table(TableSpec<K, V> spec);
 
     /** Maps a volume id to its row. */
-    TableView<VolumeId, VolumeRow> volumes();
+    default TableView<VolumeId, VolumeRow> volumes() {
+        return table(Schema.VOLUMES);
+    }
 
     /** Maps a volume name to its id: an index over {@link #volumes()}. */
-    TableView<String, VolumeId> names();
+    default TableView<String, VolumeId> names() {
+        return table(Schema.NAMES);
+    }
 
     /**
      * Maps an idempotency key to the volume, or the first snapshot, that its request created. Rows
      * remain after a deletion, so that a request takes effect only once.
      */
-    TableView<UUID, VolumeId> requests();
+    default TableView<UUID, VolumeId> requests() {
+        return table(Schema.REQUESTS);
+    }
 
     /** Maps an extent id to its row. This is the mirrors table. */
-    TableView<ExtentId, ExtentRow> extents();
+    default TableView<ExtentId, ExtentRow> extents() {
+        return table(Schema.EXTENTS);
+    }
 
     /** Maps a mirror id to its server and device. */
-    TableView<MirrorId, LocationRow> locations();
+    default TableView<MirrorId, LocationRow> locations() {
+        return table(Schema.LOCATIONS);
+    }
 
     /** Maps a server id to its row. */
-    TableView<ServerId, ServerRow> servers();
+    default TableView<ServerId, ServerRow> servers() {
+        return table(Schema.SERVERS);
+    }
 
     /** Maps a device id to its row. */
-    TableView<DeviceId, DeviceRow> devices();
+    default TableView<DeviceId, DeviceRow> devices() {
+        return table(Schema.DEVICES);
+    }
 
     /** Maps a device id to the space allocated on it: a sum over {@link #locations()}. */
-    TableView<DeviceId, Usage> usage();
+    default TableView<DeviceId, Usage> usage() {
+        return table(Schema.USAGE);
+    }
 
     /** The mirrors on each device: an index over {@link #locations()}. */
-    TableView<DeviceMirror, VolumeExtent> placed();
+    default TableView<DeviceMirror, VolumeExtent> placed() {
+        return table(Schema.PLACED);
+    }
 
     /**
      * The volumes whose lease each server holds, with the epoch: an index over {@link #volumes()}.
      */
-    TableView<ServerVolume, Long> held();
+    default TableView<ServerVolume, Long> held() {
+        return table(Schema.HELD);
+    }
 
     /**
      * The extents that may need work from the leader or a coordinator, with their volumes: an index
@@ -89,61 +107,71 @@ public interface TablesView {
      * listed, even if its servers are down. Work for a whole volume is listed under its first
      * extent.
      */
-    TableView<ExtentId, VolumeId> unsettled();
+    default TableView<ExtentId, VolumeId> unsettled() {
+        return table(Schema.UNSETTLED);
+    }
 
     /** The clones of each snapshot: an index over {@link #volumes()}. */
-    TableView<SnapshotHeir, VolumeId> heirs();
+    default TableView<SnapshotHeir, VolumeId> heirs() {
+        return table(Schema.CLONES);
+    }
 
     /**
      * What is published to each NVMe host, with the publication's number: an index over {@link
      * #volumes()} and {@link #snapshots()}.
      */
     default TableView<HostSubsystem, Long> published() {
-        return new AbsentTable<>();
+        return table(Schema.PUBLISHED);
     }
 
     /** The snapshots, grouped by volume. */
-    TableView<SnapshotKey, SnapshotRow> snapshots();
+    default TableView<SnapshotKey, SnapshotRow> snapshots() {
+        return table(Schema.SNAPSHOTS);
+    }
 
     /**
      * The snapshots that are not taken yet, with their volumes: an index over {@link #snapshots()}.
      */
-    TableView<SnapshotId, VolumeId> planned();
+    default TableView<SnapshotId, VolumeId> planned() {
+        return table(Schema.PLANNED);
+    }
 
     /**
      * The most recently removed snapshots, by their slot in a ring buffer. It may differ between
-     * metadata peers, and rows may be missing. The default implementation is empty.
+     * metadata peers, and rows may be missing.
      */
     default TableView<Long, EndedSnapshot> ended() {
-        return new AbsentTable<>();
+        return table(Schema.ENDED);
     }
 
     /** Maps a schedule id to its row. */
-    TableView<Long, ScheduleRow> schedules();
+    default TableView<Long, ScheduleRow> schedules() {
+        return table(Schema.SCHEDULES);
+    }
 
     /** Maps a job id to its row. */
     default TableView<Long, JobRow> jobs() {
-        return new AbsentTable<>();
+        return table(Schema.JOBS);
     }
 
     /** Maps a runner id to its row. */
     default TableView<Long, RunnerRow> runners() {
-        return new AbsentTable<>();
+        return table(Schema.RUNNERS);
     }
 
     /** Maps a volume id to its last good backup. */
     default TableView<VolumeId, BackupRow> backups() {
-        return new AbsentTable<>();
+        return table(Schema.BACKUPS);
     }
 
     /** Maps a reserved former name to its volume: an index over {@link #volumes()}. */
     default TableView<String, VolumeId> formerNames() {
-        return new AbsentTable<>();
+        return table(Schema.FORMER_NAMES);
     }
 
     /** Maps the id of an API token to its row. */
     default TableView<Long, TokenRow> tokens() {
-        return new AbsentTable<>();
+        return table(Schema.TOKENS);
     }
 
     /**
@@ -151,32 +179,32 @@ public interface TablesView {
      * it.
      */
     default TableView<String, Quota> prefixUsage() {
-        return new AbsentTable<>();
+        return table(Schema.PREFIX_USAGE);
     }
 
     /** The requests with an idempotency key that have succeeded. */
     default TableView<TokenKey, Receipt> receipts() {
-        return new AbsentTable<>();
+        return table(Schema.RECEIPTS);
     }
 
     /** The keys of each token's {@link #receipts()}, oldest first. */
     default TableView<ReceiptNumber, UUID> receiptOrder() {
-        return new AbsentTable<>();
+        return table(Schema.RECEIPT_ORDER);
     }
 
     /** Maps a token's id to its numbers in {@link #receiptOrder()}. */
     default TableView<Long, ReceiptRange> receiptRanges() {
-        return new AbsentTable<>();
+        return table(Schema.RECEIPT_RANGES);
     }
 
     /** The long operations, grouped by token. */
     default TableView<TokenKey, StoredOperation> operations() {
-        return new AbsentTable<>();
+        return table(Schema.OPERATIONS);
     }
 
     /** Maps an operation's id to its token: an index over {@link #operations()}. */
     default TableView<UUID, Long> operationOwners() {
-        return new AbsentTable<>();
+        return table(Schema.OPERATION_OWNERS);
     }
 
     /** See {@link Schema#REWRITES}. */
@@ -195,7 +223,9 @@ public interface TablesView {
     }
 
     /** The most recent cluster events, by number. */
-    TableView<Long, NewsRow> news();
+    default TableView<Long, NewsRow> news() {
+        return table(Schema.NEWS);
+    }
 
     /** The range of event numbers in {@link #news()}. */
     NewsRange newsRange();

@@ -8,11 +8,8 @@ import io.ashlar.metadata.codec.Samples;
 import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TableSpec;
-import io.ashlar.metadata.table.Tables;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,25 +77,5 @@ class StoredBytesTest {
             }
         }
         return lines;
-    }
-
-    /** An implementation that was written for a release does not know {@link Tables#table}. */
-    @Test
-    void aTableIsFoundThroughItsReleasedAccessor() {
-        MemoryTables memory = new MemoryTables();
-        Samples.fill(memory);
-        Tables released =
-                (Tables)
-                        Proxy.newProxyInstance(
-                                getClass().getClassLoader(),
-                                new Class<?>[] {Tables.class},
-                                (proxy, method, arguments) ->
-                                        method.getName().equals("table")
-                                                ? InvocationHandler.invokeDefault(
-                                                        proxy, method, arguments)
-                                                : method.invoke(memory, arguments));
-
-        assertEquals(memory.volumes().rows(), released.table(Schema.VOLUMES).rows());
-        assertEquals(List.of(), released.table(Schema.HOLDS).rows());
     }
 }
