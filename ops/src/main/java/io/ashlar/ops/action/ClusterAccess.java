@@ -21,19 +21,6 @@ public interface ClusterAccess extends MetadataRequests {
         return work.apply(this);
     }
 
-    @Override
-    default Answer submit(Command command) {
-        return withClient(metadata -> metadata.submit(command));
-    }
-
-    @Override
-    default Answer ask(Query query) {
-        return withClient(metadata -> metadata.ask(query));
-    }
-
-    @Override
-    default void close() {}
-
     /** Returns the certificates for connections to the cluster, if it uses TLS. */
     Optional<TlsFiles> tls();
 

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.action.Arguments;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
@@ -154,9 +155,10 @@ final class AttachCommand implements Runnable {
         if (known.isPresent() && known.get().metadata().isEmpty()) {
             return spread(known.get().nbd(), export);
         }
-        try {
+        // The attachment lasts for months, so it keeps no connection to the group.
+        try (MetadataClient metadata = session.connect()) {
             return bestFirst(
-                    session, PublishedName.of(export).map(PublishedName::volume).orElse(export));
+                    metadata, PublishedName.of(export).map(PublishedName::volume).orElse(export));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE || known.isEmpty()) {
                 throw e;
@@ -172,13 +174,13 @@ final class AttachCommand implements Runnable {
         return rotated;
     }
 
-    private static List<HostPort> bestFirst(Session session, String volume) {
+    private static List<HostPort> bestFirst(MetadataClient metadata, String volume) {
         return Addresses.of(
-                session.ask(
+                metadata.ask(
                                 new Query.ShowVolume(
                                         volume, /* retained= */ false, /* former= */ true),
                                 Answer.Volume.class)
                         .view(),
-                session.ask(new Query.ListServers(), Answer.Servers.class).servers());
+                metadata.ask(new Query.ListServers(), Answer.Servers.class).servers());
     }
 }

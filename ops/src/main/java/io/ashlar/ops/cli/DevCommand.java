@@ -104,6 +104,7 @@ final class DevCommand implements Runnable {
         }
         Runner runner = Runner.start("dev", cluster.group(), Optional.empty());
         welcome(cluster, System.nanoTime() - startNanos);
+        session.close();
         Optional<ApiServer> api = startApi(cluster);
         Closeable registration = register(cluster);
         Daemon.serve(

@@ -36,10 +36,8 @@ record LoginStrategy(
             throw new ExecutionException(all.commandSpec().commandLine(), e.getMessage(), e);
         }
         session.api(api);
-        try {
+        try (session) {
             return next.execute(all);
-        } finally {
-            api.ifPresent(RelayClient::close);
         }
     }
 

@@ -45,9 +45,12 @@ final class NamesCommand implements Runnable {
         Thread.ofPlatform()
                 .daemon()
                 .uncaughtExceptionHandler((_, _) -> names.complete(List.of()))
-                .start(() ->
+                .start(() -> {
+                    try (MetadataClient metadata = session.connect()) {
                         names.completeOnTimeout(List.of(), seconds, TimeUnit.SECONDS)
-                                .complete(find(session).toList()));
+                                .complete(find(metadata).toList());
+                    }
+                });
         // Opening the client gets as much time again, because a slow machine needs it to load
         // classes.
         names.completeOnTimeout(List.of(), 2 * seconds, TimeUnit.SECONDS).join().stream()
@@ -55,9 +58,8 @@ final class NamesCommand implements Runnable {
                 .forEach(session::show);
     }
 
-    private Stream<String> find(MetadataClient client) {
-        MetadataClient metadata = client;
-        VolumePages pages = client.volumePages();
+    private Stream<String> find(MetadataClient metadata) {
+        VolumePages pages = metadata.volumePages();
         boolean hasVolume = prefix.contains("@");
         return switch (kind) {
             case VOLUME -> volumes(pages, "");

@@ -1,11 +1,14 @@
 package io.ashlar.ops.cli.session;
 
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Printable;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerSurvey;
@@ -29,7 +32,8 @@ import java.util.function.Supplier;
 /**
  * The context of one run of the {@code ashlar} command: the metadata group's addresses, the TLS
  * files, and the format and destination of results. Commands use it to reach the cluster and to
- * print. The main thread sets it up during argument parsing.
+ * print. The main thread sets it up during argument parsing. All requests of the command share one
+ * connection, which the first one opens.
  */
 public final class Session implements ClusterAccess {
 
@@ -57,6 +61,8 @@ public final class Session implements ClusterAccess {
     private OutputFormat format = OutputFormat.TEXT;
     private Optional<RelayClient> api = Optional.empty();
     private Supplier<Wait> waits = Wait::unlimited;
+    private Optional<MetadataClient> client = Optional.empty();
+    private Optional<PeerSurvey> lastSurvey = Optional.empty();
 
     /**
      * Creates a session with text output and no metadata group yet.
@@ -96,7 +102,7 @@ public final class Session implements ClusterAccess {
         fallback = lookup;
     }
 
-    /** Sends the command's requests through the API. The caller closes the client. */
+    /** Sends the command's requests through the API. */
     public void api(Optional<RelayClient> client) {
         api = client;
     }
@@ -190,27 +196,50 @@ public final class Session implements ClusterAccess {
     }
 
     /** Starts probing the state of each metadata peer. */
-    public PeerSurvey survey() {
-        return new MetadataGroup(group(), tls()).survey();
+    public synchronized PeerSurvey survey() {
+        lastSurvey = Optional.of(new MetadataGroup(group(), tls()).survey());
+        return lastSurvey.get();
     }
 
-    /**
-     * Opens a client that fails early if the group cannot answer, runs {@code work} and closes it.
-     */
+    /** Opens a client that fails early if the group cannot answer. The caller closes it. */
+    public MetadataClient connect() {
+        return api.isPresent()
+                ? api.get()
+                : connector.connectFailingFast(group(), tls(), this::runningSurvey);
+    }
+
+    private synchronized PeerSurvey runningSurvey() {
+        return lastSurvey.filter(probe -> !probe.over().isDone()).orElseGet(this::survey);
+    }
+
+    private synchronized MetadataClient client() {
+        if (client.isEmpty()) {
+            client = Optional.of(connect());
+        }
+        return client.get();
+    }
+
     @Override
-    public <R> R withClient(Function<MetadataClient, R> work) {
-        return api.isPresent() ? work.apply(api.get()) : withClient(this::survey, work);
+    public Answer submit(Command command) {
+        return client().submit(command);
+    }
+
+    @Override
+    public Answer ask(Query query) {
+        return client().ask(query);
+    }
+
+    /** Closes the connection. A later request opens a new one. */
+    @Override
+    public synchronized void close() {
+        client.ifPresent(MetadataClient::close);
+        client = Optional.empty();
+        api.ifPresent(RelayClient::close);
     }
 
     /** Like {@link #withClient(Function)}, but reuses a probe that the caller has started. */
     public <R> R withClient(PeerSurvey survey, Function<MetadataClient, R> work) {
-        return withClient(() -> survey, work);
-    }
-
-    private <R> R withClient(Supplier<PeerSurvey> survey, Function<MetadataClient, R> work) {
-        try (MetadataClient client = connector.connectFailingFast(group(), tls(), survey)) {
-            return work.apply(client);
-        }
+        return work.apply(this);
     }
 
     /**
