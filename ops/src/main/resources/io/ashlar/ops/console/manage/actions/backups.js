@@ -1,5 +1,5 @@
 import { path } from '../api.js';
-import { keepField, nameField, periodField, refuseReplacing, subject, timeBody, timeFields, timeOptions } from './fields.js';
+import { keepField, nameField, refuseReplacing, scheduleBody, scheduleFields, scheduleWords, subject } from './fields.js';
 
 /** Returns the options that open a store in a command. */
 const storeOptions = (stores, store) => (stores.find(({ name }) => name === store)?.options ?? '--store LOCATION').split(' ');
@@ -24,11 +24,11 @@ export const schedule = (names, stores) => stores.length > 0 && {
   title: `Schedule backups of ${subject(names)}`,
   note: 'With a number to keep, the schedule deletes its own older backups.',
   check: ({ store }) => refuseReplacing('backup-schedules', names, (row) => row.store === store),
-  fields: [storeField(stores), periodField('Every', '1d'), ...timeFields, { ...keepField(), optional: true }],
-  steps: ({ store, period, keep, ...time }) => [{
+  fields: [storeField(stores), ...scheduleFields('1d'), { ...keepField(), optional: true }],
+  steps: ({ store, keep, ...values }) => [{
     target: 'backup-schedules',
-    body: { volumes: names, store, period, ...timeBody(time), ...(keep && { keep: { last: Number(keep) } }) },
-    command: ['backup', 'schedule', names, storeOptions(stores, store), '--every', period, timeOptions(time), keep && ['--keep', keep]],
+    body: { volumes: names, store, ...scheduleBody(values), ...(keep && { keep: { last: Number(keep) } }) },
+    command: ['backup', 'schedule', names, storeOptions(stores, store), scheduleWords(values), keep && ['--keep', keep]],
   }],
 };
 

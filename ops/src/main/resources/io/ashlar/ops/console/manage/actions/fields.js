@@ -11,13 +11,18 @@ export const keepField = (value) => ({ name: 'keep', label: 'Number to keep', ty
 export const sizeField = (label, value) =>
   ({ name: 'size', label: `${label}, in MiB, GiB or TiB`, value, pattern: '\\s*\\d+(\\.\\d+)?\\s*[KMGTkmgt]([iI][bB])?\\s*' });
 
-export const timeFields = [
-  { name: 'at', label: 'Time of day, such as 02:30', optional: true },
-  { name: 'timeZone', label: 'Time zone, such as Europe/Berlin; UTC if empty', optional: true },
-  { name: 'weekday', label: 'Weekday of a weekly schedule, such as sunday', optional: true },
+/** The optional settings that schedules of all kinds have, each with its option in a command. */
+const SCHEDULE_SETTINGS = [
+  { name: 'at', option: '--at', label: 'Time of day, such as 02:30' },
+  { name: 'timeZone', option: '--time-zone', label: 'Time zone, such as Europe/Berlin; UTC if empty' },
+  { name: 'weekday', option: '--on', label: 'Weekday of a weekly schedule, such as sunday' },
 ];
-export const timeBody = ({ at, timeZone, weekday }) => ({ ...(at && { at }), ...(timeZone && { timeZone }), ...(weekday && { weekday }) });
-export const timeOptions = ({ at, timeZone, weekday }) => [at && ['--at', at], timeZone && ['--time-zone', timeZone], weekday && ['--on', weekday]];
+const given = (values) => SCHEDULE_SETTINGS.filter(({ name }) => values[name]);
+
+export const scheduleFields = (period) => [periodField('Every', period), ...SCHEDULE_SETTINGS.map(({ name, label }) => ({ name, label, optional: true }))];
+export const scheduleBody = (values) => ({ period: values.period, ...Object.fromEntries(given(values).map(({ name }) => [name, values[name]])) });
+export const scheduleWords = (values) => ['--every', values.period, ...given(values).flatMap(({ name, option }) => [option, values[name]])];
+export const scheduleText = ({ period, at, timeZone, weekday }) => period + (timeZone ? `, ${weekday ?? 'at'} ${at} ${timeZone}` : '');
 
 /** Returns the bytes of a size field, rounded up to sectors, and the same size for a command. */
 export function parseSize(text) {

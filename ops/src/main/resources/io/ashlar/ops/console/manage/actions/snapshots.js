@@ -1,5 +1,5 @@
 import { path } from '../api.js';
-import { keepField, nameField, periodField, refuseReplacing, subject, timeBody, timeFields, timeOptions } from './fields.js';
+import { keepField, nameField, refuseReplacing, scheduleBody, scheduleFields, scheduleWords, subject } from './fields.js';
 
 const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
 
@@ -45,11 +45,11 @@ export const schedule = (names) => ({
   title: `Schedule snapshots of ${subject(names)}`,
   note: 'The schedule deletes its own snapshots beyond the number to keep.',
   check: ({ period }) => refuseReplacing('snapshot-schedules', names, (row) => seconds(row.period) === seconds(period)),
-  fields: [periodField('Every', '1h'), ...timeFields, keepField(24)],
-  steps: ({ period, keep, ...time }) => [{
+  fields: [...scheduleFields('1h'), keepField(24)],
+  steps: ({ keep, ...values }) => [{
     target: 'snapshot-schedules',
-    body: { volumes: names, period, ...timeBody(time), keep: Number(keep) },
-    command: ['snapshot', 'schedule', names, '--every', period, timeOptions(time), '--keep', keep],
+    body: { volumes: names, ...scheduleBody(values), keep: Number(keep) },
+    command: ['snapshot', 'schedule', names, scheduleWords(values), '--keep', keep],
   }],
 });
 

@@ -1,6 +1,7 @@
 import { element } from '../../dom.js';
 import { count, duration } from '../../words.js';
 import * as action from '../actions/backups.js';
+import { scheduleText } from '../actions/fields.js';
 import { PAGE, all, costly, get, path } from '../api.js';
 import { asOf, buttons, choice, failed, filter, link, list, pager, quiet, section, size, time, volumeLinks } from '../widgets.js';
 
@@ -70,7 +71,7 @@ function scheduleList(rows, empty, stores = []) {
   return list(rows, [
     ['Schedule of', (row) => [volumeLinks(row.volumes), row.unnamed > 0 && ` and ${row.unnamed} more`, failed(row.failure), failed(row.drill?.failure)], '.long'],
     ['Store', (row) => row.store ?? 'not offered here', '.wide'],
-    ['Every', (row) => [row.period, row.timeZone && `, ${row.weekday ?? 'at'} ${row.at} ${row.timeZone}`]],
+    ['Every', scheduleText],
     ['Last good', (row) => element(row.overdue ? 'span.at-risk' : 'span', {}, time(row.lastGood), row.overdue && ', overdue')],
     ['Next', (row) => time(row.next), '.wide'],
     ['State', (row) => row.state, '.wide'],

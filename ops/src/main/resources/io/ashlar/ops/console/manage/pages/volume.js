@@ -2,6 +2,7 @@ import { element } from '../../dom.js';
 import { problems } from '../../problems.js';
 import { bytes } from '../../words.js';
 import * as backup from '../actions/backups.js';
+import { scheduleText } from '../actions/fields.js';
 import { remedies } from '../actions/remedies.js';
 import * as snapshot from '../actions/snapshots.js';
 import * as action from '../actions/volumes.js';
@@ -135,7 +136,7 @@ function mirrors(rows) {
 }
 
 function scheduleLine(row) {
-  return [element('div.buttons', {}, quiet(`Every ${row.period}, keeping ${row.keep}. Next: ${time(row.next)}`), buttons(snapshot.unschedule(row))), failed(row.failure)];
+  return [element('div.buttons', {}, quiet(`Every ${scheduleText(row)}, keeping ${row.keep}. Next: ${time(row.next)}`), buttons(snapshot.unschedule(row))), failed(row.failure)];
 }
 
 function tree({ name }, snapshots, sizes, clones, isReplica) {
