@@ -16,14 +16,26 @@ import java.util.stream.Collectors;
 public record BackupTask(String store, String keyFile, Keep keep) {
     /**
      * A retention policy: the number of most recent backups to keep, and the number of hours, days,
-     * weeks and months for which to keep one backup each.
+     * weeks and months for which to keep the newest backup. Zero turns a rule off, and a backup is
+     * kept if any rule keeps it. Periods are in UTC, and weeks begin on Monday. Only periods that
+     * have a backup are counted, so a long pause between backups does not make any of them expire.
      */
     public record Keep(int last, int hourly, int daily, int weekly, int monthly) {
         /** Keeps every backup. */
         public static final Keep ALL = new Keep(0, 0, 0, 0, 0);
 
+        /** Returns the policy that keeps only this many of the newest backups. */
+        public static Keep newest(int count) {
+            return new Keep(count, 0, 0, 0, 0);
+        }
+
+        /** Whether a rule counts hours, days, weeks or months. */
+        public boolean usesTime() {
+            return !equals(newest(last));
+        }
+
         /** Whether one of the numbers is negative. */
-        boolean isNegative() {
+        public boolean hasNegativeCount() {
             return rules().values().stream().anyMatch(count -> count < 0);
         }
 

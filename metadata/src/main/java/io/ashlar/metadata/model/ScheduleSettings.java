@@ -110,7 +110,7 @@ public record ScheduleSettings(
         if (backup.isEmpty() && keep < 1) {
             return Optional.of("keep at least 1 snapshot, not " + keep);
         }
-        if (backup.filter(task -> task.keep().isNegative()).isPresent()) {
+        if (backup.filter(task -> task.keep().hasNegativeCount()).isPresent()) {
             return Optional.of("the number of backups to keep cannot be negative");
         }
         return calendar.flatMap(local -> local.problem(recurrence.every()));

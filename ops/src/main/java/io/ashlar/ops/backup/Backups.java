@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -502,7 +503,7 @@ public final class Backups implements AutoCloseable {
 
     /** Keeps the newest {@code keep} backups of each volume that has had this name. */
     public Pruned prune(String volume, int keep) {
-        return prune(volume, new Retention(keep, 0, 0, 0, 0), Optional.empty(), false);
+        return prune(volume, BackupTask.Keep.newest(keep), Optional.empty(), false);
     }
 
     /**
@@ -517,20 +518,20 @@ public final class Backups implements AutoCloseable {
      *     prune
      */
     public Pruned prune(
-            String volume, Retention retention, Optional<String> cluster, boolean dryRun) {
+            String volume, BackupTask.Keep retention, Optional<String> cluster, boolean dryRun) {
         return warnOfHolds(applyRetention(volume, retention, cluster, dryRun));
     }
 
     /** Prunes like {@code prune}, but returns the holds on expired backups instead of warning. */
     public PruneResult applyRetention(
-            String volume, Retention retention, Optional<String> cluster, boolean dryRun) {
+            String volume, BackupTask.Keep retention, Optional<String> cluster, boolean dryRun) {
         return applyRetention(volume, retention, cluster, dryRun, () -> {});
     }
 
     /** Also runs {@code accepted} when the pruning can no longer be refused. */
     public PruneResult applyRetention(
             String volume,
-            Retention retention,
+            BackupTask.Keep retention,
             Optional<String> cluster,
             boolean dryRun,
             Runnable accepted) {
@@ -551,7 +552,7 @@ public final class Backups implements AutoCloseable {
      *
      * @param schedules the ids of the existing schedules of the volume
      */
-    public Pruned pruneAfter(Backup made, Retention retention, Set<Long> schedules) {
+    public Pruned pruneAfter(Backup made, BackupTask.Keep retention, Set<Long> schedules) {
         Root last = current(made);
         return warnOfHolds(
                 new Pruning(storeToChange(made.volume()))

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.time.Duration;
@@ -13,18 +14,24 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Decides which backups have expired under a {@link Retention}. It deletes nothing itself. */
+/**
+ * Decides which backups have expired under a {@link BackupTask.Keep}. It deletes nothing itself.
+ */
 final class Expiry {
     private static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
-    private static final Retention NEWEST = new Retention(1, 0, 0, 0, 0);
+    private static final BackupTask.Keep NEWEST = BackupTask.Keep.newest(1);
 
-    private final Retention retention;
+    private final BackupTask.Keep retention;
     private final BackupHealth health;
     private final Predicate<Backup> deletable;
     private final Instant now;
 
     /** {@code deletable} tests whether a backup will really be deleted if it has expired. */
-    Expiry(Retention retention, BackupHealth health, Predicate<Backup> deletable, Instant now) {
+    Expiry(
+            BackupTask.Keep retention,
+            BackupHealth health,
+            Predicate<Backup> deletable,
+            Instant now) {
         this.retention = retention;
         this.health = health;
         this.deletable = deletable;
@@ -104,7 +111,7 @@ final class Expiry {
      */
     private Set<Backup> kept(List<Root> roots) {
         Set<Backup> kept = kept(retention, backups(roots));
-        kept.addAll(kept(new Retention(retention.last(), 0, 0, 0, 0), onePerPeriod(roots)));
+        kept.addAll(kept(BackupTask.Keep.newest(retention.last()), onePerPeriod(roots)));
         roots.stream()
                 .collect(Collectors.groupingBy(root -> root.extension().timeline()))
                 .values()
@@ -130,13 +137,13 @@ final class Expiry {
         return counted.reversed();
     }
 
-    private Set<Backup> kept(Retention rules, List<Backup> backups) {
+    private Set<Backup> kept(BackupTask.Keep rules, List<Backup> backups) {
         List<Backup> candidates = new ArrayList<>(backups);
         Set<Backup> kept = new HashSet<>();
         boolean damaged = true;
         while (damaged && kept.size() < backups.size()) {
             damaged = false;
-            for (Backup backup : rules.keep(candidates)) {
+            for (Backup backup : RetentionRules.keep(rules, candidates)) {
                 if (kept.add(backup) && !health.isIntact(backup)) {
                     candidates.remove(backup);
                     damaged = true;

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.ArrayList;
@@ -37,12 +38,16 @@ final class Pruning {
      * @param accepted runs when every check has passed, and only the work on the packs remains
      */
     PruneResult prune(
-            Retention retention,
+            BackupTask.Keep retention,
             Function<Roots, List<Root>> scope,
             Set<String> spared,
             boolean dryRun,
             Runnable accepted) {
-        if (retention.isEmpty()) {
+        if (retention.hasNegativeCount()) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "the number of backups to keep cannot be negative");
+        }
+        if (retention.equals(BackupTask.Keep.ALL)) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "the retention rules keep no backup: at least one must be kept");
@@ -86,7 +91,7 @@ final class Pruning {
 
     private Plan plan(
             Roots roots,
-            Retention retention,
+            BackupTask.Keep retention,
             Function<Roots, List<Root>> scope,
             Set<String> spared) {
         if (roots.readable().isEmpty() && roots.unreadable().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.WrappedKey;
@@ -29,7 +30,6 @@ import io.ashlar.ops.backup.BackupOwner;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.PruneResult;
-import io.ashlar.ops.backup.Retention;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.CopyProgress;
@@ -533,7 +533,7 @@ final class BackupCommands {
                                     "Prunes this cluster's backups. By default, those of the cluster that --metadata names.")
                     Optional<String> cluster,
             @Mixin StoreOptions store) {
-        Retention retention =
+        BackupTask.Keep retention =
                 keep.retention()
                         .orElseThrow(() ->
                                 usage(

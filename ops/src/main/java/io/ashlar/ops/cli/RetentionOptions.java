@@ -1,9 +1,9 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.action.schedule.ScheduleChange;
-import io.ashlar.ops.backup.Retention;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -42,15 +42,15 @@ final class RetentionOptions {
     }
 
     /** Empty if none of the options is given. */
-    Optional<Retention> retention() {
-        Retention retention =
-                new Retention(
+    Optional<BackupTask.Keep> retention() {
+        BackupTask.Keep retention =
+                new BackupTask.Keep(
                         count("--keep", last),
                         count("--keep-hourly", hourly),
                         count("--keep-daily", daily),
                         count("--keep-weekly", weekly),
                         count("--keep-monthly", monthly));
-        return retention.isEmpty() ? Optional.empty() : Optional.of(retention);
+        return Optional.of(retention).filter(rules -> !rules.equals(BackupTask.Keep.ALL));
     }
 
     private static int count(String option, Optional<Integer> given) {

@@ -8,7 +8,6 @@ import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
-import io.ashlar.ops.backup.Retention;
 import io.ashlar.ops.backup.SnapshotSource;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,12 +62,10 @@ final class StoreDestination implements Destination {
 
     @Override
     public void prune(BackupTask.Keep keep, Set<Long> schedules) {
-        Retention retention =
-                new Retention(
-                        keep.last(), keep.hourly(), keep.daily(), keep.weekly(), keep.monthly());
+
         for (Backup made : saved) {
             drillHolds.releaseEnded(backups, made.volume());
-            backups.pruneAfter(made, retention, schedules);
+            backups.pruneAfter(made, keep, schedules);
         }
     }
 

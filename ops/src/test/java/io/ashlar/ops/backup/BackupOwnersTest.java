@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -35,7 +36,7 @@ class BackupOwnersTest {
         model.backups()
                 .pruneAfter(
                         create(OF_API, BackupOwner.OPERATOR),
-                        new Retention(2, 0, 0, 0, 0),
+                        BackupTask.Keep.newest(2),
                         Set.of(9L));
 
         assertEquals(List.of("o2", "t2", "t3", OF_API), model.names());
@@ -85,7 +86,7 @@ class BackupOwnersTest {
         model.backups()
                 .pruneAfter(
                         create("s2", BackupOwner.OPERATOR),
-                        new Retention(1, 0, 0, 0, 0),
+                        BackupTask.Keep.newest(1),
                         Set.of(8L, 9L));
 
         assertEquals(List.of("earlier", "manual", "foreign", "s2"), model.names());
@@ -99,7 +100,7 @@ class BackupOwnersTest {
         create("latest", BackupOwner.UNKNOWN);
         Backup made = createAt("new", -13, Optional.of(new BackupDetails.Schedule(10, 60)));
 
-        model.backups().pruneAfter(made, new Retention(1, 0, 0, 0, 0), Set.of(10L));
+        model.backups().pruneAfter(made, BackupTask.Keep.newest(1), Set.of(10L));
 
         assertEquals(List.of("tenant", "latest", "new"), model.names());
     }
@@ -112,7 +113,7 @@ class BackupOwnersTest {
         }
         Backup daily = createAt("daily", 0, Optional.of(new BackupDetails.Schedule(9, 86_400)));
 
-        model.backups().pruneAfter(daily, new Retention(3, 0, 0, 0, 0), Set.of(9L));
+        model.backups().pruneAfter(daily, BackupTask.Keep.newest(3), Set.of(9L));
 
         assertEquals(List.of("h48", "h25", "h24", "daily"), model.names());
     }

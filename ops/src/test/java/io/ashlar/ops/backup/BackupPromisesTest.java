@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -276,7 +277,7 @@ class BackupPromisesTest {
         void byPruningForAnotherCluster() {
             model.create("tuesday");
             ClusterId other = new ClusterId(new UUID(2, 2));
-            Retention one = new Retention(1, 0, 0, 0, 0);
+            BackupTask.Keep one = BackupTask.Keep.newest(1);
             Backups backups = model.backups();
             assertFails(
                     ErrorCode.WRONG_CLUSTER,
@@ -318,7 +319,7 @@ class BackupPromisesTest {
                             model.backups()
                                     .prune(
                                             "db",
-                                            new Retention(0, 0, 1, 0, 0),
+                                            new BackupTask.Keep(0, 0, 1, 0, 0),
                                             Optional.empty(),
                                             false));
             assertEquals(List.of("monday", "future"), model.backups().prune("db", 1).deleted());
@@ -480,7 +481,7 @@ class BackupPromisesTest {
             ModelVolume.Snapshot scheduled = model.snapshot("scheduled");
             model.create("manual");
             Backup made = model.backups().create(scheduled, "scheduled", false, _ -> {});
-            model.backups().pruneAfter(made, new Retention(1, 0, 0, 0, 0), Set.of(9L));
+            model.backups().pruneAfter(made, BackupTask.Keep.newest(1), Set.of(9L));
             assertEquals(List.of("scheduled", "manual"), model.names());
         }
 
@@ -515,7 +516,7 @@ class BackupPromisesTest {
             model.create("tuesday");
             Backups.Pruned planned =
                     model.backups(model.readOnly())
-                            .prune("db", new Retention(1, 0, 0, 0, 0), Optional.empty(), true);
+                            .prune("db", BackupTask.Keep.newest(1), Optional.empty(), true);
             assertEquals(model.backups().prune("db", 1), planned);
         }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
@@ -33,7 +34,7 @@ class HoldsTest {
     private static final UUID ID = new UUID(7, 7);
     private static final String OWNER = "restore to volume 'copy'";
     private static final String OBJECT = "db/hold-monday@" + ID;
-    private static final Retention ONE = new Retention(1, 0, 0, 0, 0);
+    private static final BackupTask.Keep ONE = BackupTask.Keep.newest(1);
     private static final Duration LONG = Duration.ofHours(1);
     private static final Duration SHORT = Duration.ofMillis(5);
 
@@ -111,7 +112,7 @@ class HoldsTest {
     void aHeldBackupCountsForRetentionLikeAnyOther() {
         hold("wednesday").close();
         PruneResult result =
-                backups.applyRetention("db", new Retention(2, 0, 0, 0, 0), Optional.empty(), false);
+                backups.applyRetention("db", BackupTask.Keep.newest(2), Optional.empty(), false);
         assertEquals(List.of("monday"), result.pruned().deleted());
         assertEquals(List.of(), result.held());
     }

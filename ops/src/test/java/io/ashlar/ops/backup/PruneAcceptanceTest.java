@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.Optional;
@@ -35,7 +36,7 @@ class PruneAcceptanceTest {
     }
 
     private void prune(int keep, Optional<String> cluster) {
-        Retention retention = new Retention(keep, 0, 0, 0, 0);
+        BackupTask.Keep retention = BackupTask.Keep.newest(keep);
         model.backups().applyRetention("db", retention, cluster, false, () -> accepted = true);
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.metadata.model.BackupTask;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,9 +39,9 @@ class RetentionTest {
                 new Place("", 0, 0));
     }
 
-    private static List<String> kept(Retention retention, List<Backup> backups) {
+    private static List<String> kept(BackupTask.Keep retention, List<Backup> backups) {
         return backups.stream()
-                .filter(retention.keep(backups)::contains)
+                .filter(RetentionRules.keep(retention, backups)::contains)
                 .map(Backup::name)
                 .toList();
     }
@@ -48,35 +49,39 @@ class RetentionTest {
     @Test
     void keepsTheNewestOfEachPeriod() {
         List<Backup> backups = backups(200);
-        assertEquals(List.of("03-01T12", "03-01T18"), kept(new Retention(0, 2, 0, 0, 0), backups));
-        assertEquals(List.of("02-28T18", "03-01T18"), kept(new Retention(0, 0, 2, 0, 0), backups));
-        assertEquals(List.of("02-22T18", "03-01T18"), kept(new Retention(0, 0, 0, 2, 0), backups));
+        assertEquals(
+                List.of("03-01T12", "03-01T18"), kept(new BackupTask.Keep(0, 2, 0, 0, 0), backups));
+        assertEquals(
+                List.of("02-28T18", "03-01T18"), kept(new BackupTask.Keep(0, 0, 2, 0, 0), backups));
+        assertEquals(
+                List.of("02-22T18", "03-01T18"), kept(new BackupTask.Keep(0, 0, 0, 2, 0), backups));
         assertEquals(
                 List.of("01-31T18", "02-28T18", "03-01T18"),
-                kept(new Retention(0, 0, 0, 0, 12), backups));
+                kept(new BackupTask.Keep(0, 0, 0, 0, 12), backups));
     }
 
     @Test
     void keepsWhatAnyRuleKeeps() {
         assertEquals(
                 List.of("02-22T18", "02-28T18", "03-01T12", "03-01T18"),
-                kept(new Retention(2, 0, 2, 2, 0), backups(200)));
+                kept(new BackupTask.Keep(2, 0, 2, 2, 0), backups(200)));
     }
 
     @Test
     void countsOnlyPeriodsThatHaveABackup() {
         List<Backup> backups = List.of(backup(SUNDAY.minus(Duration.ofDays(40))), backup(SUNDAY));
-        assertEquals(List.of("01-20T18", "03-01T18"), kept(new Retention(0, 0, 2, 0, 0), backups));
+        assertEquals(
+                List.of("01-20T18", "03-01T18"), kept(new BackupTask.Keep(0, 0, 2, 0, 0), backups));
     }
 
     @Test
     void pruningAfterEachBackupKeepsTheSameAsPruningOnce() {
-        Retention retention = new Retention(1, 3, 5, 4, 3);
+        BackupTask.Keep retention = new BackupTask.Keep(1, 3, 5, 4, 3);
         List<Backup> left = new ArrayList<>();
         for (Backup backup : backups(500)) {
             left.add(backup);
-            left.retainAll(retention.keep(left));
+            left.retainAll(RetentionRules.keep(retention, left));
         }
-        assertEquals(retention.keep(backups(500)), Set.copyOf(left));
+        assertEquals(RetentionRules.keep(retention, backups(500)), Set.copyOf(left));
     }
 }
