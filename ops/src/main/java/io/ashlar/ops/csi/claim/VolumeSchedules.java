@@ -1,6 +1,6 @@
 package io.ashlar.ops.csi.claim;
 
-import io.ashlar.common.config.Period;
+import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -9,9 +9,7 @@ import io.grpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.ScheduleCalendars;
 import io.ashlar.metadata.model.BackupTask;
-import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
@@ -67,9 +65,13 @@ final class VolumeSchedules {
                 .flatMap(ScheduleSettings::backup)
                 .ifPresent(task -> labels.put(STORE_LABEL, hash(task.store())));
         try {
-            label(volume, labels, schedules);
-            schedules.snapshots().ifPresent(plan -> scheduleSnapshots(volume, plan));
-            schedules.backups().ifPresent(plan -> scheduleBackups(volume, plan));
+            if (!labels.isEmpty()) {
+                cluster.submit(
+                        new Command.SetLabels(volume, labels, Set.of(Restores.CLAIM_LABEL)),
+                        Answer.Volume.class);
+            }
+            schedules.snapshots().ifPresent(plan -> schedule(volume, plan));
+            schedules.backups().ifPresent(plan -> schedule(volume, plan));
         } catch (StorageException e) {
             throw new CallFailure(
                     Status.UNAVAILABLE,
@@ -78,31 +80,10 @@ final class VolumeSchedules {
         }
     }
 
-    private void label(String volume, Map<String, String> labels, ClassSchedules schedules) {
-        try {
-            if (!labels.isEmpty()) {
-                cluster.submit(
-                        new Command.SetLabels(volume, labels, Set.of(Restores.CLAIM_LABEL)),
-                        Answer.Volume.class);
-            }
-        } catch (StorageException e) {
-            // A metadata group without labels still serves classes without schedules.
-            if (e.code() != ErrorCode.WRONG_VERSION
-                    || schedules.snapshots().isPresent()
-                    || schedules.backups().isPresent()) {
-                throw e;
-            }
-        }
-    }
-
-    private void scheduleSnapshots(String volume, ScheduleSettings plan) {
-        cluster.submit(new Command.SetSchedule(List.of(volume), plan, 0), Answer.Schedules.class);
-    }
-
-    private void scheduleBackups(String volume, ScheduleSettings plan) {
+    private void schedule(String volume, ScheduleSettings plan) {
         cluster.submit(
                 new Command.SetSchedule(List.of(volume), plan, System.currentTimeMillis()),
-                Answer.Jobs.class);
+                Answer.class);
     }
 
     private static String hash(String location) {
@@ -127,13 +108,7 @@ final class VolumeSchedules {
                 cluster.ask(new Query.ListJobs(List.of(volume.id())), Answer.Jobs.class).jobs();
         for (JobRow job : jobs) {
             if (job.volumes().size() == 1 && hash(job.task().store()).equals(former)) {
-                copy(
-                        job,
-                        volume.name(),
-                        store,
-                        jobs.stream()
-                                .filter(other -> other.task().store().equals(store.location()))
-                                .findFirst());
+                copy(volume, job.task(), store);
                 remove(new Command.RemoveJob(job.id()));
             }
         }
@@ -146,32 +121,26 @@ final class VolumeSchedules {
      * Merges with a schedule for the new store, so that neither retention prunes what the other
      * keeps.
      */
-    private void copy(
-            JobRow job, String volume, BackupStoreAccess store, Optional<JobRow> existing) {
-        if (existing.filter(other -> other.volumes().size() > 1).isPresent()) {
+    private void copy(VolumeRow volume, BackupTask former, BackupStoreAccess store) {
+        List<AppliedSchedule> all = cluster.access().schedulesOf(volume.id());
+        Optional<AppliedSchedule> existing = toStore(all, store.location());
+        if (existing.filter(AppliedSchedule::shared).isPresent()) {
             throw new StorageException(
                     ErrorCode.CONFLICT,
                     "volume '%s' is already backed up to %s together with other volumes, and can have only one schedule for a store: remove one of the two with 'ashlar backup unschedule'"
-                            .formatted(volume, store.location()));
+                            .formatted(volume.name(), store.location()));
         }
-        ScheduleSettings moved = settingsOf(job, store.task(job.task().keep()));
-        scheduleBackups(
-                volume,
-                existing.map(other -> moved.merge(settingsOf(other, other.task()))).orElse(moved));
+        toStore(all, former.store())
+                .map(row -> row.settings().withBackup(task -> store.task(task.keep())))
+                .map(moved -> existing.map(other -> moved.merge(other.settings())).orElse(moved))
+                .ifPresent(settings -> schedule(volume.name(), settings));
     }
 
-    private ScheduleSettings settingsOf(JobRow job, BackupTask task) {
-        Optional<Period> drillEvery =
-                cluster
-                        .ask(new Query.ListDrills(List.of(job.id())), Answer.Drills.class)
-                        .drills()
-                        .stream()
-                        .findFirst()
-                        .flatMap(DrillRow::every);
-        return ScheduleCalendars.read(cluster.access(), List.of(job))
-                .settings(job)
-                .withBackup(_ -> task)
-                .withDrills(drillEvery);
+    private static Optional<AppliedSchedule> toStore(List<AppliedSchedule> all, String store) {
+        return all.stream()
+                .filter(row ->
+                        row.settings().backup().map(BackupTask::store).equals(Optional.of(store)))
+                .findFirst();
     }
 
     /**
