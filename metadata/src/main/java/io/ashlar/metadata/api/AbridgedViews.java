@@ -73,10 +73,6 @@ public final class AbridgedViews {
     /** Reads a snapshot's current row, with all its points and without its volume's other rows. */
     public static Optional<SnapshotRow> reread(SnapshotRow row, Function<Query, Answer> metadata) {
         Answer answer = metadata.apply(new Query.ReadSnapshot(row.volume(), row.id()));
-        List<SnapshotRow> found =
-                answer instanceof Answer.Volume ofEarlierRelease
-                        ? ofEarlierRelease.view().snapshots()
-                        : Rejections.expect(answer, Answer.Snapshots.class).snapshots();
-        return found.stream().filter(other -> other.id().equals(row.id())).findAny();
+        return Rejections.expect(answer, Answer.Snapshots.class).snapshots().stream().findAny();
     }
 }

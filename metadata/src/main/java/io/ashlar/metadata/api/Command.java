@@ -531,7 +531,7 @@ public sealed interface Command {
      */
     record OfferedDevice(
             DeviceId id, String path, long capacityBytes, DeviceGeneration generation) {
-        /** Creates a device without a generation, as earlier versions register it. */
+        /** Creates a device without a generation. */
         public OfferedDevice(DeviceId id, String path, long capacityBytes) {
             this(id, path, capacityBytes, DeviceGeneration.NONE);
         }

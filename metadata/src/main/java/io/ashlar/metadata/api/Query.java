@@ -66,8 +66,7 @@ public sealed interface Query {
     record ReadVolume(VolumeId volume) implements Query {}
 
     /**
-     * Reads a snapshot with all its points, if it exists. Answered with {@code Snapshots}, or by an
-     * earlier release with {@code Volume}.
+     * Reads a snapshot with all its points, if it exists. Answered with {@code Snapshots}.
      */
     record ReadSnapshot(VolumeId volume, SnapshotId snapshot) implements Query {}
 

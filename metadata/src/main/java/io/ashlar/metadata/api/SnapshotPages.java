@@ -26,8 +26,7 @@ public final class SnapshotPages {
     }
 
     /**
-     * Returns the snapshots with this name, at most one for each volume. The result is filtered
-     * here too, because a leader of an earlier version ignores the filter.
+     * Returns the snapshots with this name, at most one for each volume.
      *
      * @param name the snapshot name to look for; empty for all snapshots
      */
@@ -35,14 +34,10 @@ public final class SnapshotPages {
         List<SnapshotRow> all = new ArrayList<>();
         Optional<SnapshotKey> after = Optional.empty();
         while (true) {
-            Optional<SnapshotKey> known = after;
             List<SnapshotRow> page =
                     group.apply(new Query.ListSnapshots(name, after, PAGE)).snapshots();
-            page.stream()
-                    .filter(row -> name.isEmpty() || name.equals(row.name()))
-                    .filter(row -> known.filter(key -> row.key().compareTo(key) <= 0).isEmpty())
-                    .forEach(all::add);
-            if (page.size() != PAGE || known.equals(Optional.of(page.getLast().key()))) {
+            all.addAll(page);
+            if (page.size() < PAGE) {
                 return all;
             }
             after = Optional.of(page.getLast().key());

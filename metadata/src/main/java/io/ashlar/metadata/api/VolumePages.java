@@ -65,7 +65,7 @@ public final class VolumePages {
         int left = wanted.most() == 0 ? Integer.MAX_VALUE : wanted.most();
         do {
             VolumeSelection part = wanted.after(after, Math.min(left, PAGE));
-            Answer.Volumes page = ask(new Query.ListVolumes(health, part));
+            Answer.Volumes page = group.apply(new Query.ListVolumes(health, part));
             left -= page.volumes().size();
             if (!page.next().isEmpty() && page.next().compareTo(after) <= 0) {
                 throw new StorageException(
@@ -81,23 +81,4 @@ public final class VolumePages {
         return after;
     }
 
-    /** Filters the answer, because a leader of an earlier version ignores the selection. */
-    private Answer.Volumes ask(Query.ListVolumes query) {
-        Answer.Volumes answer = group.apply(query);
-        VolumeSelection wanted = query.selection();
-        List<VolumeRow> volumes = new ArrayList<>();
-        List<VolumeHealth> healths = new ArrayList<>();
-        for (int i = 0; i < answer.volumes().size(); i++) {
-            VolumeRow volume = answer.volumes().get(i);
-            Optional<VolumeHealth> health = answer.healthOf(i);
-            if (wanted.has(volume, health)) {
-                if (volumes.size() == wanted.most()) {
-                    return new Answer.Volumes(volumes, healths, volumes.getLast().name());
-                }
-                volumes.add(volume);
-                health.ifPresent(healths::add);
-            }
-        }
-        return new Answer.Volumes(volumes, healths, answer.next());
-    }
 }

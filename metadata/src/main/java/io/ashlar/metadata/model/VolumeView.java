@@ -17,9 +17,8 @@ import java.util.Map;
  * @param originCuts for each extent of the parent snapshot, the point in the sequence of writes at
  *     which that snapshot was taken. The parent is the snapshot that this volume was cloned from,
  *     and is included while the volume or one of its snapshots refers to it. The list is empty if
- *     there is no parent, or if the leader runs an earlier version
- * @param copiesOrigin whether the volume is a clone that must copy its parent's data; false if the
- *     leader runs an earlier version
+ *     there is no parent
+ * @param copiesOrigin whether the volume is a clone that must copy its parent's data
  */
 public record VolumeView(
         VolumeRow volume,

@@ -113,7 +113,6 @@ class SnapshotsTest extends CatalogFixture {
         return assertInstanceOf(Answer.Snapshots.class, answer).snapshots();
     }
 
-    /** This also holds if a leader of an earlier version ignores the paging. */
     @Test
     void comeOnceWithTheirPages() {
         SnapshotRow one = planned(1, "db@monday").getFirst();
@@ -122,7 +121,6 @@ class SnapshotsTest extends CatalogFixture {
                     IntStream.rangeClosed(1, count)
                             .mapToObj(id -> one.withId(new SnapshotId(id)))
                             .toList();
-            assertEquals(rows, new SnapshotPages(_ -> new Answer.Snapshots(rows)).all());
             SnapshotPages pages =
                     new SnapshotPages(q -> {
                         long after = q.after().map(key -> key.snapshot().value()).orElse(0L);

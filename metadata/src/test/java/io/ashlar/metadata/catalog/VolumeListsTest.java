@@ -109,16 +109,6 @@ class VolumeListsTest extends CatalogFixture {
         assertEquals(page.volumes().getLast().name(), page.next());
     }
 
-    @Test
-    void aGroupThatKnowsNoSelectionsIsUnderstood() {
-        VolumePages old =
-                new VolumePages(
-                        query -> list(new Query.ListVolumes(query.health(), VolumeSelection.ALL)));
-        assertEquals(names, names(old.all(false)));
-        VolumeSelection wanted = new VolumeSelection("db-", Optional.empty(), "", 3);
-        assertEquals(names(pages.all(true, wanted)), names(old.all(true, wanted)));
-        assertEquals(pages.all(true, wanted).next(), old.all(true, wanted).next());
-    }
 
     @Test
     void findsOneByItsName() {

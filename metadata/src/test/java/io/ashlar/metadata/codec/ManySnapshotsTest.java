@@ -92,14 +92,12 @@ final class ManySnapshotsTest {
     }
 
     @Test
-    void onlyAnOlderSnapshotNeedsAQueryWhichEitherReleaseAnswers() {
+    void onlyAnOlderSnapshotNeedsAQuery() {
         assertEquals(
                 snapshot(200),
                 AbridgedViews.complete(abridged().getLast(), query -> fail(query.toString())));
-        for (Answer answer :
-                List.of(new Answer.Snapshots(List.of(snapshot(2))), new Answer.Volume(VIEW))) {
+        Answer answer = new Answer.Snapshots(List.of(snapshot(2)));
             assertEquals(snapshot(2), AbridgedViews.complete(abridged().get(1), _ -> answer));
-        }
     }
 
     @Test
