@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.net;
 
+import io.ashlar.common.value.Copy;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -56,66 +57,30 @@ public record LinkConfig(
 
     /** Returns a copy with another send queue limit. */
     public LinkConfig withMaxOutboundBytes(int bytes) {
-        return new LinkConfig(
-                connectTimeout,
-                helloTimeout,
-                minBackoff,
-                maxBackoff,
-                bytes,
-                maxAccepted,
-                silence,
-                tls);
+        return copy().with(LinkConfig::maxOutboundBytes, bytes).build();
     }
 
     /** Returns a copy with another hello timeout. */
     public LinkConfig withHelloTimeout(Duration timeout) {
-        return new LinkConfig(
-                connectTimeout,
-                timeout,
-                minBackoff,
-                maxBackoff,
-                maxOutboundBytes,
-                maxAccepted,
-                silence,
-                tls);
+        return copy().with(LinkConfig::helloTimeout, timeout).build();
     }
 
     /** Returns a copy with other TLS contexts, or without TLS. */
     public LinkConfig withTls(Optional<LinkTls> chosen) {
-        return new LinkConfig(
-                connectTimeout,
-                helloTimeout,
-                minBackoff,
-                maxBackoff,
-                maxOutboundBytes,
-                maxAccepted,
-                silence,
-                chosen);
+        return copy().with(LinkConfig::tls, chosen).build();
     }
 
     /** Returns a copy with another limit on accepted connections. */
     public LinkConfig withMaxAccepted(int links) {
-        return new LinkConfig(
-                connectTimeout,
-                helloTimeout,
-                minBackoff,
-                maxBackoff,
-                maxOutboundBytes,
-                links,
-                silence,
-                tls);
+        return copy().with(LinkConfig::maxAccepted, links).build();
     }
 
     /** Returns a copy with another heartbeat timeout. */
     public LinkConfig withSilence(Duration time) {
-        return new LinkConfig(
-                connectTimeout,
-                helloTimeout,
-                minBackoff,
-                maxBackoff,
-                maxOutboundBytes,
-                maxAccepted,
-                time,
-                tls);
+        return copy().with(LinkConfig::silence, time).build();
+    }
+
+    private Copy<LinkConfig> copy() {
+        return Copy.of(LinkConfig.class, this);
     }
 }

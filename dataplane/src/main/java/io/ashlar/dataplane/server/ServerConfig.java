@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Reloadable;
@@ -75,92 +76,6 @@ public record ServerConfig(
     /** The default time after which a lease follows its clients. */
     public static final Duration DEFAULT_LEASE_FOLLOW_DELAY = Duration.ofSeconds(30);
 
-    /** Creates a configuration without NVMe. */
-    public ServerConfig(
-            ServerId server,
-            String zone,
-            Path directory,
-            List<OneDevice> devices,
-            String metadata,
-            HostPort peer,
-            HostPort nbd,
-            List<HostPort> nbdAlso,
-            Optional<Path> nbdSocket,
-            int shards,
-            Timing timing,
-            long resyncBytesPerSecond,
-            Scrub scrub,
-            Security security,
-            long mapBytes,
-            Advertised advertised,
-            boolean directWrites,
-            boolean inlineIo,
-            Duration leaseFollowDelay) {
-        this(
-                server,
-                zone,
-                directory,
-                devices,
-                metadata,
-                peer,
-                nbd,
-                nbdAlso,
-                nbdSocket,
-                shards,
-                timing,
-                resyncBytesPerSecond,
-                scrub,
-                security,
-                mapBytes,
-                advertised,
-                directWrites,
-                inlineIo,
-                leaseFollowDelay,
-                Optional.empty());
-    }
-
-    /**
-     * Creates a configuration with direct writes, inline I/O, and leases that follow their clients.
-     */
-    public ServerConfig(
-            ServerId server,
-            String zone,
-            Path directory,
-            List<OneDevice> devices,
-            String metadata,
-            HostPort peer,
-            HostPort nbd,
-            List<HostPort> nbdAlso,
-            Optional<Path> nbdSocket,
-            int shards,
-            Timing timing,
-            long resyncBytesPerSecond,
-            Scrub scrub,
-            Security security,
-            long mapBytes,
-            Advertised advertised) {
-        this(
-                server,
-                zone,
-                directory,
-                devices,
-                metadata,
-                peer,
-                nbd,
-                nbdAlso,
-                nbdSocket,
-                shards,
-                timing,
-                resyncBytesPerSecond,
-                scrub,
-                security,
-                mapBytes,
-                advertised,
-                true,
-                true,
-                DEFAULT_LEASE_FOLLOW_DELAY);
-    }
-
     /** Configures a server that advertises the addresses that it listens on. */
     public ServerConfig(
             ServerId server,
@@ -194,7 +109,11 @@ public record ServerConfig(
                 scrub,
                 security,
                 mapBytes,
-                Advertised.NOTHING);
+                Advertised.NOTHING,
+                true,
+                true,
+                DEFAULT_LEASE_FOLLOW_DELAY,
+                Optional.empty());
     }
 
     /**
@@ -219,27 +138,7 @@ public record ServerConfig(
 
     /** Returns a copy with this NVMe listener, or without one. */
     public ServerConfig withNvme(Optional<NvmeConfig> listener) {
-        return new ServerConfig(
-                server,
-                zone,
-                directory,
-                devices,
-                metadata,
-                peer,
-                nbd,
-                nbdAlso,
-                nbdSocket,
-                shards,
-                timing,
-                resyncBytesPerSecond,
-                scrub,
-                security,
-                mapBytes,
-                advertised,
-                directWrites,
-                inlineIo,
-                leaseFollowDelay,
-                listener);
+        return copy().with(ServerConfig::nvme, listener).build();
     }
 
     /** Returns the options with which the server opens its devices. */
@@ -322,5 +221,9 @@ public record ServerConfig(
         if (shards < 1 || shards > 64) {
             throw new IllegalArgumentException("shards must be 1 to 64: " + shards);
         }
+    }
+
+    private Copy<ServerConfig> copy() {
+        return Copy.of(ServerConfig.class, this);
     }
 }

@@ -19,11 +19,4 @@ public record ShardReading(
         Map<String, VolumeReading> volumes,
         Map<ServerId, PeerReading> peers,
         boolean busy,
-        List<UnreadableRange> unreadable) {
-
-    /** Creates a reading without unreadable data. */
-    public ShardReading(
-            Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers, boolean busy) {
-        this(volumes, peers, busy, List.of());
-    }
-}
+        List<UnreadableRange> unreadable) {}

@@ -28,16 +28,6 @@ public record StoredMirror(
         BlockSet stale,
         List<Cut> cuts,
         long floor) {
-    /** Creates a value with an unknown floor. */
-    public StoredMirror(
-            MirrorId id,
-            MirrorLabel label,
-            Standing standing,
-            Position last,
-            BlockSet stale,
-            List<Cut> cuts) {
-        this(id, label, standing, last, stale, cuts, 0);
-    }
 
     /** Copies the list. */
     public StoredMirror {

@@ -39,7 +39,8 @@ final class KeptSnapshotsTest implements MirrorPort {
         Position last = new Position(1, 9);
         List<Cut> cuts = List.of(snapshots).stream().map(id -> new Cut(id, last)).toList();
         return Mirror.recovered(
-                new StoredMirror(new MirrorId(4), label, Standing.NEW, last, new BlockSet(), cuts),
+                new StoredMirror(
+                        new MirrorId(4), label, Standing.NEW, last, new BlockSet(), cuts, 0),
                 Timing.DEFAULT,
                 this);
     }

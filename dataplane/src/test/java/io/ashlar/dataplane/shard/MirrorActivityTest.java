@@ -69,7 +69,13 @@ final class MirrorActivityTest {
             Shard shard = OneMirrorVolume.isolatedShard(loops.next(), Timing.DEFAULT, devices);
             StoredMirror stored =
                     new StoredMirror(
-                            MIRROR, LABEL, Standing.NEW, Position.START, new BlockSet(), List.of());
+                            MIRROR,
+                            LABEL,
+                            Standing.NEW,
+                            Position.START,
+                            new BlockSet(),
+                            List.of(),
+                            0);
             long before = System.nanoTime();
             shard.loop().submit(() -> shard.mirrors().recovered(device, stored)).get();
             ToMirror message = new ToMirror(MIRROR, 1, 1, request);

@@ -16,7 +16,8 @@ final class RecoveryBugs {
                 standing,
                 stored.last(),
                 stored.stale(),
-                stored.cuts());
+                stored.cuts(),
+                0);
     }
 
     static final class Reboot implements BugInjector {
@@ -52,7 +53,8 @@ final class RecoveryBugs {
                     stored.standing(),
                     stored.last(),
                     new BlockSet(),
-                    stored.cuts());
+                    stored.cuts(),
+                    0);
         }
     }
 }

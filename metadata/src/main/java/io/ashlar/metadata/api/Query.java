@@ -65,9 +65,7 @@ public sealed interface Query {
     /** Reads a volume by id. */
     record ReadVolume(VolumeId volume) implements Query {}
 
-    /**
-     * Reads a snapshot with all its points, if it exists. Answered with {@code Snapshots}.
-     */
+    /** Reads a snapshot with all its points, if it exists. Answered with {@code Snapshots}. */
     record ReadSnapshot(VolumeId volume, SnapshotId snapshot) implements Query {}
 
     /**

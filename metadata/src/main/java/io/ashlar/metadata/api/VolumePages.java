@@ -6,7 +6,6 @@ import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -80,5 +79,4 @@ public final class VolumePages {
         } while (left > 0 && !after.isEmpty());
         return after;
     }
-
 }

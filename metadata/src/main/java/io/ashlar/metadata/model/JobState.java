@@ -1,5 +1,7 @@
 package io.ashlar.metadata.model;
 
+import io.ashlar.common.value.Copy;
+
 /**
  * The state of a backup job's current or last run. Times are in ms since 1970, on the leader's
  * clock.
@@ -53,16 +55,7 @@ public record JobState(
 
     /** Returns a copy whose next run is due at once. */
     public JobState request() {
-        return new JobState(
-                epoch,
-                runner,
-                runnerName,
-                true,
-                createdMillis,
-                startedMillis,
-                succeededMillis,
-                failures,
-                failure);
+        return copy().with(JobState::requested, true).build();
     }
 
     /**
@@ -89,43 +82,27 @@ public record JobState(
      *     failed prune; empty if there was none
      */
     public JobState succeed(String warning) {
-        return new JobState(
-                epoch,
-                0,
-                runnerName,
-                requested,
-                createdMillis,
-                startedMillis,
-                startedMillis,
-                0,
-                warning);
+        return copy().with(JobState::runner, 0L)
+                .with(JobState::succeededMillis, startedMillis)
+                .with(JobState::failures, 0)
+                .with(JobState::failure, warning)
+                .build();
     }
 
     /** Returns the state after a run that must be retried. */
     public JobState fail(String reason) {
-        return new JobState(
-                epoch,
-                0,
-                runnerName,
-                requested,
-                createdMillis,
-                startedMillis,
-                succeededMillis,
-                failures + 1,
-                reason);
+        return copy().with(JobState::runner, 0L)
+                .with(JobState::failures, failures + 1)
+                .with(JobState::failure, reason)
+                .build();
     }
 
     /** Returns a copy with this later epoch. */
     public JobState inEpoch(long later) {
-        return new JobState(
-                later,
-                runner,
-                runnerName,
-                requested,
-                createdMillis,
-                startedMillis,
-                succeededMillis,
-                failures,
-                failure);
+        return copy().with(JobState::epoch, later).build();
+    }
+
+    private Copy<JobState> copy() {
+        return Copy.of(JobState.class, this);
     }
 }

@@ -12,11 +12,6 @@ import java.util.List;
 public record PublishedSubsystem(
         PublicationNqn nqn, List<NvmePort> ports, boolean requiresAuthentication) {
 
-    /** Describes a publication that does not require authentication. */
-    public PublishedSubsystem(PublicationNqn nqn, List<NvmePort> ports) {
-        this(nqn, ports, false);
-    }
-
     /** Copies the list. */
     public PublishedSubsystem {
         ports = List.copyOf(ports);

@@ -109,7 +109,6 @@ class VolumeListsTest extends CatalogFixture {
         assertEquals(page.volumes().getLast().name(), page.next());
     }
 
-
     @Test
     void findsOneByItsName() {
         assertEquals(List.of("db-3"), names(pages.all(true, VolumeSelection.named("db-3"))));

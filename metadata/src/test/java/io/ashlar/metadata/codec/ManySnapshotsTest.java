@@ -97,7 +97,7 @@ final class ManySnapshotsTest {
                 snapshot(200),
                 AbridgedViews.complete(abridged().getLast(), query -> fail(query.toString())));
         Answer answer = new Answer.Snapshots(List.of(snapshot(2)));
-            assertEquals(snapshot(2), AbridgedViews.complete(abridged().get(1), _ -> answer));
+        assertEquals(snapshot(2), AbridgedViews.complete(abridged().get(1), _ -> answer));
     }
 
     @Test

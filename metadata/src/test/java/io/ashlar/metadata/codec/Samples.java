@@ -1636,8 +1636,8 @@ public final class Samples {
                                                         3),
                                                 List.of(
                                                         new NvmePort(
-                                                                new HostPort("10.0.0.1", 4420),
-                                                                7)))))),
+                                                                new HostPort("10.0.0.1", 4420), 7)),
+                                                false)))),
                 new Reply.Answered(new Answer.Mirrors(List.of(UNLISTED.mirror()))),
                 new Reply.Answered(
                         new Answer.SpaceUsage(

@@ -22,11 +22,6 @@ public record TransferReport(
         double seconds,
         Optional<String> before)
         implements Report {
-    /** Creates the report of a transfer that kept no snapshot. */
-    public TransferReport(
-            String done, String volume, String file, String format, long bytes, double seconds) {
-        this(done, volume, file, format, bytes, seconds, Optional.empty());
-    }
 
     @Override
     public String text() {

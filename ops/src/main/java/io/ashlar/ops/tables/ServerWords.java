@@ -87,44 +87,6 @@ public record ServerWords(
             String key,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Lineage> lineage) {
 
-        /** Describes a mirror whose label has no lineage. */
-        public MirrorWords(
-                long id,
-                long volume,
-                String volumeName,
-                long volumeBytes,
-                long extent,
-                int index,
-                long extentBytes,
-                Position last,
-                long accepted,
-                boolean suspect,
-                long stale,
-                long setVersion,
-                List<Long> inSync,
-                List<Position> history,
-                List<CutWords> snapshots,
-                String key) {
-            this(
-                    id,
-                    volume,
-                    volumeName,
-                    volumeBytes,
-                    extent,
-                    index,
-                    extentBytes,
-                    last,
-                    accepted,
-                    suspect,
-                    stale,
-                    setVersion,
-                    inSync,
-                    history,
-                    snapshots,
-                    key,
-                    List.of());
-        }
-
         /** Copies the lists. */
         public MirrorWords {
             inSync = List.copyOf(inSync);

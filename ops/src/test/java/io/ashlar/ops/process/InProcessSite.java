@@ -114,7 +114,8 @@ final class InProcessSite implements AutoCloseable {
                         ServerConfig.Advertised.NOTHING,
                         /* directWrites= */ false,
                         /* inlineIo= */ true,
-                        ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY);
+                        ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY,
+                        Optional.empty());
         RaftMetadataClient client =
                 RaftMetadataClient.ofServer(group, Optional.empty(), config.directory())
                         .abridgingViews();

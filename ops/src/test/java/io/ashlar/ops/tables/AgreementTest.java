@@ -45,7 +45,8 @@ class AgreementTest {
                 List.of(1L, 2L),
                 List.of(new Position(3, 1)),
                 cuts,
-                "");
+                "",
+                List.of());
     }
 
     private static List<ServerWords> servers(UUID cluster, List<List<MirrorWords>> mirrors) {

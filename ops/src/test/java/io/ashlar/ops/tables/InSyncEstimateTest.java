@@ -96,7 +96,8 @@ class InSyncEstimateTest {
                 java.util.Arrays.stream(inSync).boxed().toList(),
                 List.of(new Position(3, 1)),
                 List.of(),
-                "");
+                "",
+                List.of());
     }
 
     @Test

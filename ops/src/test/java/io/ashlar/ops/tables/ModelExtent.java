@@ -53,7 +53,8 @@ final class ModelExtent {
                     toldInSync,
                     toldHistory,
                     List.of(),
-                    "");
+                    "",
+                    List.of());
         }
     }
 

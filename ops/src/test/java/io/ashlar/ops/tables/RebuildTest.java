@@ -77,7 +77,8 @@ class RebuildTest {
                                         members,
                                         List.of(new Position(3, 1)),
                                         cuts,
-                                        ""));
+                                        "",
+                                        List.of()));
             }
         }
     }
@@ -379,7 +380,8 @@ class RebuildTest {
                 m.inSync(),
                 m.history(),
                 cuts,
-                key);
+                key,
+                List.of());
     }
 
     @Test

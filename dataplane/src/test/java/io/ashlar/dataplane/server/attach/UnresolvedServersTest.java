@@ -75,7 +75,7 @@ final class UnresolvedServersTest {
     private static Answer published() {
         return new Answer.Published(
                 List.of(
-                        new PublishedSubsystem(nqn(1), List.of(NAMED, LITERAL)),
-                        new PublishedSubsystem(nqn(2), List.of(NAMED))));
+                        new PublishedSubsystem(nqn(1), List.of(NAMED, LITERAL), false),
+                        new PublishedSubsystem(nqn(2), List.of(NAMED), false)));
     }
 }
