@@ -77,7 +77,7 @@ public final class ApiConnection implements AutoCloseable {
                     .findAny();
         }
 
-        boolean isUnknownRoute() {
+        public boolean isUnknownRoute() {
             return type.endsWith(":route");
         }
     }

@@ -125,7 +125,7 @@ public final class ApiJobs {
         Optional<ApiConnection.Failure> damage =
                 job.error.filter(error -> error.code().equals(ErrorCode.CORRUPT.name()));
         if (damage.isPresent()) {
-            return List.of(damage.get().detail().replaceFirst("^backup '[^']*' is damaged: ", ""));
+            return List.of(damage.get().detail());
         }
         Result _ = result(job);
         return List.of();

@@ -125,8 +125,7 @@ final class HttpRemote implements RemoteCluster, AutoCloseable {
         ApiConnection.Failure problem = ApiConnection.Failure.of(response);
         String detail = problem.detail();
         if (response.statusCode() == 404
-                && !detail.contains("replication group")
-                && !response.uri().getPath().contains("/points/")) {
+                && (problem.isUnknownRoute() || problem.knownCode().isEmpty())) {
             return new StorageException(
                     ErrorCode.WRONG_VERSION,
                     "remote '%s' runs a release without replication, or its address is not that of an Ashlar API"

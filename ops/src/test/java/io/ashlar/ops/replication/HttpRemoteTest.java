@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.stream.Stream;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
@@ -56,23 +57,14 @@ class HttpRemoteTest {
                     }
                 });
         server.start();
+        remote = remoteAt("/down", "");
+    }
+
+    private HttpRemote remoteAt(String... paths) {
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
-        remote =
-                new HttpRemote(
-                        new RemoteRow(
-                                "dr",
-                                new RemoteSettings(
-                                        List.of(url + "/down", url),
-                                        token.toString(),
-                                        "",
-                                        "",
-                                        0,
-                                        0,
-                                        1),
-                                0,
-                                "",
-                                ""),
-                        Optional::empty);
+        List<String> urls = Stream.of(paths).map(path -> url + path).toList();
+        RemoteSettings settings = new RemoteSettings(urls, token.toString(), "", "", 0, 0, 1);
+        return new HttpRemote(new RemoteRow("dr", settings, 0, "", ""), Optional::empty);
     }
 
     @AfterEach
@@ -87,7 +79,8 @@ class HttpRemoteTest {
             textBlock =
                     """
                     401 | {"code":"DENIED","detail":"the token has expired"} | has expired; put a new one
-                    404 | {"code":"NOT_FOUND","detail":"there is no such route"} | a release without replication
+                    404 | <html> | not that of an Ashlar API
+                    404 | {"code":"NOT_FOUND","detail":"it is gone"} | answers: it is gone
                     200 | <html> | not from an Ashlar API
                     200 | {"cluster":"a"} | damaged
                     200 | null | damaged
@@ -97,6 +90,17 @@ class HttpRemoteTest {
         status = code;
         body.set(text.getBytes(UTF_8));
         assertFails(cause, remote::groups);
+    }
+
+    @Test
+    void anUnknownRouteIsNotAMissingGroup() {
+        status = 404;
+        body.set(
+                "{\"type\":\"urn:ashlar:error:NOT_FOUND:route\",\"code\":\"NOT_FOUND\"}"
+                        .getBytes(UTF_8));
+        try (HttpRemote single = remoteAt("")) {
+            assertFails("a release without replication", single::groups);
+        }
     }
 
     @Test

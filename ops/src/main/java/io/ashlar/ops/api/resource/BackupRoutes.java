@@ -476,10 +476,7 @@ final class BackupRoutes {
                                     .getFirst()
                                     .damage();
                     if (!damage.isEmpty()) {
-                        throw new StorageException(
-                                ErrorCode.CORRUPT,
-                                "backup '%s' is damaged: %s"
-                                        .formatted(name, String.join("; ", damage)));
+                        throw new StorageException(ErrorCode.CORRUPT, String.join("; ", damage));
                     }
                     return JobResult.NONE;
                 });
