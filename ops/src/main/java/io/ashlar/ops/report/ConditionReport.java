@@ -37,7 +37,7 @@ public record ConditionReport(
                         "The instant restore or live import on which it still depends, with its progress.")
                 Optional<String> source) {
 
-    /** The report for a metadata leader of an earlier version. */
+    /** The report for a volume that was deleted after it was listed. */
     private static final ConditionReport UNKNOWN =
             new ConditionReport(
                     "unknown",

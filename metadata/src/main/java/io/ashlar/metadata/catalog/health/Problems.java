@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.health;
 
+import java.time.Instant;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -27,9 +28,6 @@ import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -83,8 +81,7 @@ public final class Problems {
     }
 
     static String utc(long millis) {
-        LocalDateTime time = LocalDateTime.ofEpochSecond(millis / 1000, 0, ZoneOffset.UTC);
-        return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time) + "Z";
+        return Instant.ofEpochSecond(millis / 1000).toString();
     }
 
     private static Optional<Problem> maintenance(ServerRow server) {

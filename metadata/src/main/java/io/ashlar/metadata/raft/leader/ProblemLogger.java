@@ -1,7 +1,6 @@
 package io.ashlar.metadata.raft.leader;
 
 import io.ashlar.metadata.model.Problem;
-import io.ashlar.metadata.model.ProblemKind;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -55,28 +54,8 @@ public final class ProblemLogger {
         for (Key key : List.copyOf(open)) {
             if (!now.contains(key)) {
                 open.remove(key);
-                LOG.info("{}", resolved(key));
+                LOG.info("the problem '{}' of '{}' is resolved", key.kind(), key.subject());
             }
         }
-    }
-
-    private static String resolved(Key key) {
-        return switch (ProblemKind.withId(key.kind()).orElse(null)) {
-            case BACKUP ->
-                    "the scheduled backup of volume '%s' no longer has a problem"
-                            .formatted(key.subject());
-            case DRILL ->
-                    "the restore drill of volume '%s' no longer has a problem"
-                            .formatted(key.subject());
-            case SLOW_DEVICE -> "server '%s' no longer has a slow device".formatted(key.subject());
-            case WAITS_FOR_SPACE ->
-                    "volume '%s' no longer waits for space".formatted(key.subject());
-            case COPY_STALLED ->
-                    "volume '%s' no longer has a stalled copy".formatted(key.subject());
-            case NO_RUNNER -> "no backup schedule lacks a runner any more";
-            case UNREACHABLE -> "server '%s' is no longer unreachable".formatted(key.subject());
-            case null, default ->
-                    "the problem '%s' of '%s' is resolved".formatted(key.kind(), key.subject());
-        };
     }
 }
