@@ -14,6 +14,8 @@ import java.util.Optional;
  *     worst extent
  * @param faults the most severe first
  * @param tolerance empty if the volume is unavailable, or if a report that it depends on is missing
+ * @param copiedPercent how much of its external source it has copied; empty if it has none, or if
+ *     the leader runs 0.3.0
  */
 public record VolumeCondition(
         VolumeId volume,
@@ -21,11 +23,23 @@ public record VolumeCondition(
         int reachable,
         int usable,
         List<VolumeFault> faults,
-        Optional<FailureTolerance> tolerance) {
+        Optional<FailureTolerance> tolerance,
+        Optional<Integer> copiedPercent) {
 
     /** Copies the list. */
     public VolumeCondition {
         faults = List.copyOf(faults);
+    }
+
+    /** Creates the condition of a volume without an external source. */
+    public VolumeCondition(
+            VolumeId volume,
+            int inSync,
+            int reachable,
+            int usable,
+            List<VolumeFault> faults,
+            Optional<FailureTolerance> tolerance) {
+        this(volume, inSync, reachable, usable, faults, tolerance, Optional.empty());
     }
 
     /** Whether a client can attach the volume and read all of it. */
@@ -63,6 +77,7 @@ public record VolumeCondition(
                 reachable,
                 usable,
                 faults.stream().filter(fault -> fault.kind().level() <= level).toList(),
-                tolerance);
+                tolerance,
+                copiedPercent);
     }
 }

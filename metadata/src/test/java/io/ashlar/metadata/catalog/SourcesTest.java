@@ -92,6 +92,7 @@ class SourcesTest {
         assertEquals(
                 "instant restore of backup db@monday, 25% copied",
                 condition().fault(VolumeFault.Kind.SOURCE).orElseThrow().subject());
+        assertEquals(Optional.of(25), condition().copiedPercent());
         assertEquals(Optional.empty(), condition().tolerance());
 
         report(false, "/store is not mounted", WORK / 4);

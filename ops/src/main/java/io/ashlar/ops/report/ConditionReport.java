@@ -35,7 +35,9 @@ public record ConditionReport(
                 List<String> causes,
         @JsonPropertyDescription(
                         "The instant restore or live import on which it still depends, with its progress.")
-                Optional<String> source) {
+                Optional<String> source,
+        @JsonPropertyDescription("How much of that source it has copied.")
+                Optional<Integer> copiedPercent) {
 
     /** The report for a volume that was deleted after it was listed. */
     private static final ConditionReport UNKNOWN =
@@ -48,6 +50,7 @@ public record ConditionReport(
                     Optional.empty(),
                     Optional.empty(),
                     List.of(),
+                    Optional.empty(),
                     Optional.empty());
 
     /** Builds the report of a condition, if the metadata leader has provided one. */
@@ -76,7 +79,8 @@ public record ConditionReport(
                 condition
                         .fault(VolumeFault.Kind.SOURCE)
                         .or(() -> condition.fault(VolumeFault.Kind.NO_SOURCE))
-                        .map(VolumeFault::subject));
+                        .map(VolumeFault::subject),
+                condition.copiedPercent());
     }
 
     private static String word(Enum<?> constant) {

@@ -4,8 +4,8 @@ import { element } from './dom.js';
 import { HEALTH } from './words.js';
 
 /** Returns the state of the mirrors, unless clients are worse off than it suggests. */
-export function healthOf({ health, condition: { readable, writable, causes, source } }) {
-  if (source && health === 'healthy' && !causes.length) return { ...HEALTH.healthy, word: `copying ${source.match(/\d+%/)?.[0] ?? ''}`.trim() };
+export function healthOf({ health, condition: { readable, writable, causes, source, copiedPercent } }) {
+  if (source && health === 'healthy' && !causes.length) return { ...HEALTH.healthy, word: Number.isInteger(copiedPercent) ? `copying ${copiedPercent}%` : 'copying' };
   if (health !== 'unavailable' && causes.length) {
     if (causes[0] === 'replica') return health === 'healthy' ? { ...HEALTH.healthy, word: 'replica' } : HEALTH[health] ?? HEALTH.unknown;
     if (causes[0] === 'no-primary') return { word: 'no primary', urgency: 'stopped' };

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog.health;
 
+import io.ashlar.metadata.model.SourceRow;
+import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Availability;
@@ -66,7 +68,10 @@ final class Examination {
                 reachable,
                 usable,
                 faults,
-                needs.margin().filter(_ -> marginsKnown).map(this::tolerance));
+                needs.margin().filter(_ -> marginsKnown).map(this::tolerance),
+                SourceRule.of(health.tables(), volume.id())
+                        .filter(_ -> volume.hasSource())
+                        .map(SourceRow::percent));
     }
 
     private void addLostBlocks(List<VolumeFault> faults) {

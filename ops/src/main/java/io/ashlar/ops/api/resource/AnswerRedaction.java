@@ -208,7 +208,8 @@ final class AnswerRedaction {
                                         fault.servers(),
                                         fault.mirrors(),
                                         hidden(fault.subject()))),
-                row.tolerance());
+                row.tolerance(),
+                row.copiedPercent());
     }
 
     private static String hidden(String text) {
