@@ -29,6 +29,11 @@ public interface ClusterAccess extends MetadataRequests {
      */
     default void checkNotCancelled() {}
 
+    /** Whether a refusal may advise options that only the command line has. */
+    default boolean hasCommandLineOptions() {
+        return true;
+    }
+
     /** Adds the certificates to a client, which stays open when the result is closed. */
     static ClusterAccess over(MetadataClient metadata, Supplier<Optional<TlsFiles>> tls) {
         return new ClusterAccess() {

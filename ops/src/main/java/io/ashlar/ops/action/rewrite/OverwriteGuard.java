@@ -74,7 +74,7 @@ final class OverwriteGuard {
     private VolumeView requireUnused(boolean force) {
         requireUnpublished(view());
         if (!force) {
-            awaitUnused();
+            awaitUnused(LEASE_END);
         }
         return requireUnpublished(view());
     }
@@ -105,20 +105,28 @@ final class OverwriteGuard {
      *
      * @throws StorageException {@code IN_USE} if the lease is still held after the timeout
      */
-    private void awaitUnused() {
-        long deadline = System.nanoTime() + LEASE_END.toNanos();
+    void awaitUnused(Duration timeout) {
+        boolean canForce = cluster.hasCommandLineOptions();
+        long deadline = System.nanoTime() + timeout.toNanos();
         for (Optional<Holder> holder = holder(); holder.isPresent(); holder = holder()) {
             if (System.nanoTime() - deadline > 0) {
                 if (!isOnlyCopying()) {
                     throw new StorageException(
                             ErrorCode.IN_USE,
-                            "server '%s' serves volume '%s': detach its clients, or add --force"
-                                    .formatted(holder.get().server(), volume));
+                            "server '%s' serves volume '%s': detach its clients%s"
+                                    .formatted(
+                                            holder.get().server(),
+                                            volume,
+                                            canForce ? ", or add --force" : ""));
                 }
                 warnings.accept(
-                        "waiting for the resync of volume '%s'; if no client is attached, --force does not wait"
-                                .formatted(volume));
-                deadline = System.nanoTime() + LEASE_END.toNanos();
+                        "waiting for the resync of volume '%s'%s"
+                                .formatted(
+                                        volume,
+                                        canForce
+                                                ? "; if no client is attached, --force does not wait"
+                                                : ""));
+                deadline = System.nanoTime() + timeout.toNanos();
             }
             LockSupport.parkNanos(POLL.toNanos());
         }

@@ -58,13 +58,13 @@ final class RewriteSpace {
     }
 
     /** Returns what a user can do about a rewrite without room. */
-    static String remedy(RewriteRow row, VolumeRow volume) {
+    static String remedy(ClusterAccess cluster, RewriteRow row, VolumeRow volume) {
         if (row.source().kind() == RewriteSource.Kind.REVERT) {
             return "free space, or clone the snapshot instead";
         }
         Undo wanted = row.progress().undo();
         String remedy =
-                wanted == Undo.SNAPSHOT
+                wanted == Undo.SNAPSHOT && cluster.hasCommandLineOptions()
                         ? "free space, or add --no-snapshot to replace the old content without a way back"
                         : "free space, or add a device";
         if (StoredBytes.compresses(volume) || volume.policy().key().isPresent()) {

@@ -485,7 +485,7 @@ public final class VolumeRewrite {
                         .formatted(
                                 name,
                                 isFull(cause)
-                                        ? ": " + RewriteSpace.remedy(row, attempt.volume())
+                                        ? ": " + RewriteSpace.remedy(cluster, row, attempt.volume())
                                         : ""));
     }
 
@@ -503,7 +503,8 @@ public final class VolumeRewrite {
         if (filling) {
             // The caller deletes the volume.
             return isFull(cause)
-                    ? PartialFailure.failure(cause, RewriteSpace.remedy(row, attempt.volume()))
+                    ? PartialFailure.failure(
+                            cause, RewriteSpace.remedy(cluster, row, attempt.volume()))
                     : PartialFailure.of(cause);
         }
         return PartialFailure.failure(

@@ -25,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,11 +48,6 @@ final class RunningJob extends Task<OperationRow, JobResult>
 
     private static final int MAX_WARNING_LENGTH = 400;
     private static final int MAX_ERROR_LENGTH = 4000;
-
-    /** The advice on options of rewrites that only the command line has. */
-    private static final Pattern COMMAND_LINE_ADVICE =
-            Pattern.compile(
-                    "(?<=detach its clients), or add --force|, or add --no-snapshot[^;]*|; if no client is attached, --force does not wait");
 
     private final MetadataClient group;
     private final OperationRow row;
@@ -266,9 +260,7 @@ final class RunningJob extends Task<OperationRow, JobResult>
     }
 
     private String shown(String message, int length) {
-        String text =
-                redaction.applyAndLog(
-                        toString(), COMMAND_LINE_ADVICE.matcher(message).replaceAll(""));
+        String text = redaction.applyAndLog(toString(), message);
         return text.length() <= length ? text : text.substring(0, length) + "...";
     }
 }

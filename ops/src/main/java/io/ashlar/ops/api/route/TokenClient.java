@@ -151,6 +151,11 @@ public final class TokenClient implements ClusterAccess {
     }
 
     @Override
+    public boolean hasCommandLineOptions() {
+        return false;
+    }
+
+    @Override
     public Optional<TlsFiles> tls() {
         return tls;
     }
