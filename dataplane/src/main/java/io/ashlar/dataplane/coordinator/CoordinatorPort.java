@@ -47,11 +47,6 @@ public interface CoordinatorPort {
         return false;
     }
 
-    /** Whether a linked server's version has {@code ListZeros} and {@code CopyZeros}. */
-    default boolean copiesZeros(ServerId server) {
-        return false;
-    }
-
     /** Records in the background that an extent is flushed, and has no later change. */
     default void idle(ExtentFlush flush) {}
 

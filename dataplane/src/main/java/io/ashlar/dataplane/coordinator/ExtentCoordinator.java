@@ -440,8 +440,6 @@ final class ExtentCoordinator implements Writes.Listener {
             }
             case MirrorReply.Blocks blocks -> reads.received(session, blocks);
             case MirrorReply.Runs runs -> reads.received(session, runs);
-            case MirrorReply.Kinds(long id, byte[] kinds) ->
-                    reads.received(session, new MirrorReply.Runs(id, BlockRuns.of(kinds)));
             case MirrorReply.Corrupt corrupt -> corrupt(session, corrupt);
             case MirrorReply.Changed changed -> changed(session, changed);
             case MirrorReply.Cuts cuts -> {

@@ -296,7 +296,7 @@ final class Resync {
         state.send(target, new MirrorRequest.ListChanged(listAtTarget, shared));
         state.send(source.get(), new MirrorRequest.ListChanged(listAtSource, shared));
         // Before ListCuts, so that the target gets no snapshot that the runs have ignored (H26).
-        if (ZeroRunCopy.applies(state, budget, source.get(), target)) {
+        if (budget.permits().neededFor(state.pages())) {
             pendingLists++;
             listOfZeros = state.nextRequest();
             state.send(source.get(), new MirrorRequest.ListZeros(listOfZeros));
@@ -411,7 +411,7 @@ final class Resync {
 
     /**
      * Returns the snapshot points to send to the target. The result is empty if the volume has no
-     * snapshots, so that older servers understand the request.
+     * snapshots.
      */
     private Optional<List<Cut>> cutsAtTarget() {
         return state.snapshots() ? Optional.of(cuts) : Optional.empty();

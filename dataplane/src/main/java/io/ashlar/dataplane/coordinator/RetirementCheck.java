@@ -101,7 +101,7 @@ final class RetirementCheck {
         } else if (left.isEmpty()) {
             request = state.nextRequest(); // a repair must not be lost in a power failure
             state.send(member, new MirrorRequest.Flush(request, writes.lastSeq()));
-        } else if (!zerosSkipped && ZeroRunCopy.applies(state, budget, member)) {
+        } else if (!zerosSkipped && budget.permits().neededFor(state.pages())) {
             request = state.nextRequest();
             state.send(member, new MirrorRequest.ListZeros(request));
         } else if (throttle.mayBegin(0, state.now()) && budget.any(state.now())) {

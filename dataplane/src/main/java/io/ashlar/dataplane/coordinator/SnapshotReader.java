@@ -362,7 +362,6 @@ public final class SnapshotReader implements BlockSource {
                 }
             }
             case MirrorReply.Runs(long id, BlockRuns runs) -> answerStatus(id, runs);
-            case MirrorReply.Kinds(long id, byte[] kinds) -> answerStatus(id, BlockRuns.of(kinds));
             case MirrorReply.Absent(long id, ErrorCode code, String why) ->
                     absent(message.mirror(), id, code, why);
             case MirrorReply.Failed failed -> {

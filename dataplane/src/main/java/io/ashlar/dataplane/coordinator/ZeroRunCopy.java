@@ -6,7 +6,6 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.ZeroRun;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Finds the stale pages that a resync can copy as zero runs, without reading or locking them. A run
@@ -17,12 +16,6 @@ final class ZeroRunCopy {
 
     private final BlockSet changed = new BlockSet();
     private List<ZeroRun> listed = List.of();
-
-    /** Whether to ask for zero runs: the extent is large, and all these mirrors support them. */
-    static boolean applies(ExtentState state, CopyBudget budget, MirrorSession... mirrors) {
-        return budget.permits().neededFor(state.pages())
-                && Stream.of(mirrors).map(MirrorSession::server).allMatch(state.port::copiesZeros);
-    }
 
     /** Records a change that the source's list may or may not reflect. */
     void changed(BlockRange range) {

@@ -30,17 +30,6 @@ public final class Forwarder {
 
         /** Sends a message, or drops it if the link is down. */
         void send(ServerId server, ToHolder message);
-
-        /**
-         * Whether the server supports {@code Arrive} and {@code RollCall}. Valid only while the
-         * link is up.
-         */
-        boolean callsRoll(ServerId server);
-
-        /** Whether the link is up, and the server supports the claims of multipath hosts. */
-        default boolean grantsClaims(ServerId server) {
-            return false;
-        }
     }
 
     /**
@@ -164,14 +153,6 @@ public final class Forwarder {
      */
     private static boolean impliesOpenSession(ForwardReply reply) {
         return reply instanceof ForwardReply.Opened || reply instanceof ForwardReply.RollCall;
-    }
-
-    boolean callsRoll(ServerId holder) {
-        return wire.callsRoll(holder);
-    }
-
-    boolean grantsClaims(ServerId holder) {
-        return wire.grantsClaims(holder);
     }
 
     EventLoop loop() {

@@ -101,11 +101,8 @@ final class HolderSession {
         ExportInfo export = new ExportInfo(name, sizeBytes, Optional.of(volume));
         ForwardedVolume client = new ForwardedVolume(export, forwarder.loop(), this);
         clients.add(client);
-        Optional<PathRegistry> registry =
-                forwarder.grantsClaims(holder)
-                        ? Optional.of(paths.registry(client))
-                        : Optional.empty();
-        return new Route(client, holder, epoch, losses, untold(), admission, registry);
+        return new Route(
+                client, holder, epoch, losses, untold(), admission, paths.registry(client));
     }
 
     /**
@@ -148,13 +145,9 @@ final class HolderSession {
         }
     }
 
-    /** Announces a new client to the lease holder, if its version supports that. */
+    /** Announces a new client to the lease holder. */
     void arrive(ForwardedVolume client, Reply<Done> reply) {
-        if (forwarder.callsRoll(holder)) {
-            submit(client, ForwardRequest.Arrive::new, 0, ReplyAdapter.done(reply));
-        } else {
-            reply.done(Done.DONE);
-        }
+        submit(client, ForwardRequest.Arrive::new, 0, ReplyAdapter.done(reply));
     }
 
     void received(FromHolder message) {

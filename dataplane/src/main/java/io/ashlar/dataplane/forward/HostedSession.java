@@ -9,7 +9,6 @@ import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.net.PeerLink;
-import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
@@ -136,17 +135,6 @@ final class HostedSession implements AttachBarrier.Participant {
             finishIfQuiet();
             return;
         }
-        if (!opened.admission().open() && !link.keepsSnapshots()) {
-            opened.volume().detach();
-            say(
-                    0,
-                    new ForwardReply.Refused(
-                            ErrorCode.WRONG_VERSION,
-                            "the volume is published to nodes, and this server runs a version that"
-                                    + " does not enforce publications"));
-            end(() -> {});
-            return;
-        }
         attached = Optional.of(opened);
         say(
                 opened.epoch(),
@@ -154,10 +142,8 @@ final class HostedSession implements AttachBarrier.Participant {
                         opened.volume().info().sizeBytes(),
                         opened.losses(),
                         opened.untold(),
-                        link.keepsSnapshots() ? opened.admission() : Admission.OPEN));
-        if (link.keepsSnapshots()) {
-            opened.volume().onRest(nanos -> sendReply(new ForwardReply.Rest(nanos)));
-        }
+                        opened.admission()));
+        opened.volume().onRest(nanos -> sendReply(new ForwardReply.Rest(nanos)));
         opened.volume().onLost(this::lost);
     }
 
@@ -207,7 +193,7 @@ final class HostedSession implements AttachBarrier.Participant {
      */
     @Override
     public void callRoll(Runnable counted) {
-        if (over || attached.isEmpty() || !link.callsRoll()) {
+        if (over || attached.isEmpty()) {
             counted.run();
             return;
         }
@@ -231,8 +217,8 @@ final class HostedSession implements AttachBarrier.Participant {
     private void execute(Route route, AttachedVolume to, ForwardRequest request) {
         switch (request) {
             case ForwardRequest.Claimed(long claim, ForwardRequest change) ->
-                    execute(route, route.paths().orElseThrow().under(claim), change);
-            case ForwardRequest.AddPath add -> paths.add(route.paths().orElseThrow(), add);
+                    execute(route, route.paths().under(claim), change);
+            case ForwardRequest.AddPath add -> paths.add(route.paths(), add);
             case ForwardRequest.RemovePath(long path) -> paths.remove(path);
             case ForwardRequest.Claim(long path) ->
                     paths.get(path).ifPresent(PathRegistry.Entry::claim);

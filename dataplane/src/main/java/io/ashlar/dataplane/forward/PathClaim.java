@@ -31,9 +31,6 @@ final class PathClaim {
 
     private static final Logger LOG = LoggerFactory.getLogger(PathClaim.class);
 
-    /** Delays the failure of changes that cannot be claimed, because hosts repeat them at once. */
-    static final long REFUSAL_PAUSE_MILLIS = 100;
-
     private final EventLoop loop;
     private final HostPath path;
     private final Runnable endAttachment;
@@ -102,7 +99,7 @@ final class PathClaim {
         OnRoute was = current;
         current = null;
         claimed = null;
-        if (was != null && was.entry != null) {
+        if (was != null) {
             was.entry.unregister();
         }
     }
@@ -181,7 +178,7 @@ final class PathClaim {
     /** Ends the reports of this loss and of earlier ones, on all paths of the host. */
     void told(long loss) {
         losses.told(loss);
-        if (current != null && current.entry != null) {
+        if (current != null) {
             current.entry.told(loss);
         }
     }
@@ -196,7 +193,7 @@ final class PathClaim {
         private final Route route;
 
         /** Absent if the lease holder does not support claims. */
-        private final PathRegistry.@Nullable Entry entry;
+        private final PathRegistry.Entry entry;
 
         /** Whether a claim in the next status is usable without a challenge. */
         private boolean exempt;
@@ -211,22 +208,12 @@ final class PathClaim {
 
         OnRoute(Route route) {
             this.route = route;
-            this.entry = route.paths().map(paths -> paths.entry(this)).orElse(null);
+            this.entry = route.paths().entry(this);
         }
 
         void register() {
-            if (entry == null) {
-                LOG.warn("{}; changes of host {} fail", unsupported(), path.host());
-                report(HostPath.State.NON_OPTIMIZED);
-            } else {
-                exempt = arrival != null && path.isNew();
-                entry.register(path.host(), exempt, losses.known());
-            }
-        }
-
-        private String unsupported() {
-            return "server %s coordinates volume '%s', and must be upgraded for multipath hosts"
-                    .formatted(route.server(), route.volume().info().name());
+            exempt = arrival != null && path.isNew();
+            entry.register(path.host(), exempt, losses.known());
         }
 
         void claim() {
@@ -234,15 +221,7 @@ final class PathClaim {
                 return;
             }
             claiming = true;
-            if (entry == null) {
-                Future<?> _ =
-                        loop.schedule(
-                                () -> refuseQueued(unsupported()),
-                                REFUSAL_PAUSE_MILLIS,
-                                TimeUnit.MILLISECONDS);
-            } else {
-                entry.claim();
-            }
+            entry.claim();
         }
 
         private void refuseQueued(String why) {
@@ -285,7 +264,7 @@ final class PathClaim {
                 refuseQueued(CLAIM_LOST);
             } else if (equals(current)) {
                 claiming = false;
-                claimed = route.paths().orElseThrow().under(claim);
+                claimed = route.paths().under(claim);
                 while (claimed != null && !queued.isEmpty()) {
                     queued.remove().ask(claimed);
                 }

@@ -3,7 +3,6 @@ package io.ashlar.dataplane.forward;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
-import java.util.Optional;
 
 /**
  * A route to a volume's coordinator, valid for at most one epoch. The coordinator either runs on
@@ -17,7 +16,7 @@ import java.util.Optional;
  *     coordinator took it over; see {@code ForwardReply.Opened}
  * @param untold whether a new client must be told that unflushed writes were lost
  * @param admission the clients that may use the volume in this epoch
- * @param paths the claims of multipath hosts; empty if the coordinator's version has none
+ * @param paths the claims of multipath hosts
  */
 public record Route(
         AttachedVolume volume,
@@ -26,21 +25,4 @@ public record Route(
         long losses,
         boolean untold,
         Admission admission,
-        Optional<PathRegistry> paths) {
-
-    /** Creates a route to a coordinator that does not support multipath hosts. */
-    public Route(
-            AttachedVolume volume,
-            ServerId server,
-            long epoch,
-            long losses,
-            boolean untold,
-            Admission admission) {
-        this(volume, server, epoch, losses, untold, admission, Optional.empty());
-    }
-
-    /** Creates a route to a volume without publications. */
-    public Route(AttachedVolume volume, ServerId server, long epoch, long losses, boolean untold) {
-        this(volume, server, epoch, losses, untold, Admission.OPEN);
-    }
-}
+        PathRegistry paths) {}

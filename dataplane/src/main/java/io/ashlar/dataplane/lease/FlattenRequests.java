@@ -65,11 +65,6 @@ public final class FlattenRequests {
         });
     }
 
-    /** Records that the leader grants no space, because it runs an earlier version. */
-    public synchronized void unmanaged() {
-        asking.values().forEach(permit -> permit.verdict = new Verdict.Unmanaged());
-    }
-
     /** Returns the permit for a flatten during one epoch. */
     FlattenPermit permit(VolumeId volume) {
         return new Permit(volume);

@@ -27,16 +27,6 @@ public interface LeasePort extends Forwarder.Wire {
     /** Whether the link to another server is up. */
     boolean up(ServerId server);
 
-    /**
-     * Whether the server's version supports snapshots and keys; true while there is no link to it.
-     */
-    boolean keepsSnapshots(ServerId server);
-
-    /** Whether a linked server's version has {@code ListZeros} and {@code CopyZeros}. */
-    default boolean copiesZeros(ServerId server) {
-        return false;
-    }
-
     /** Sends to a mirror on any server, in order. The message is dropped if the link is down. */
     void send(ServerId server, ToMirror message);
 

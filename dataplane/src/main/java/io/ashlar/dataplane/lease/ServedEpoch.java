@@ -285,7 +285,7 @@ public final class ServedEpoch {
                 extents().mapToLong(ExtentRow::lossyActivations).sum(),
                 extents().anyMatch(ExtentRow::lossUntold),
                 Admission.of(row.publications()),
-                Optional.of(claims.registry(watched, context.isSelf(through))));
+                claims.registry(watched, context.isSelf(through)));
     }
 
     private void settle(Runnable then) {
@@ -354,9 +354,7 @@ public final class ServedEpoch {
     }
 
     private void link(ServerId server, boolean up) {
-        // An older server would lose the key stored with a mirror, so treat its link as down.
-        boolean able = row.policy().key().isEmpty() || context.port().keepsSnapshots(server);
-        guarded(() -> coordinator.link(server, up && able));
+        guarded(() -> coordinator.link(server, up));
     }
 
     /** Describes what the takeover waits for; empty if it is complete. */
@@ -584,11 +582,6 @@ public final class ServedEpoch {
         @Override
         public void send(ServerId server, ToMirror message) {
             context.port().send(server, message);
-        }
-
-        @Override
-        public boolean copiesZeros(ServerId server) {
-            return context.isSelf(server) || context.port().copiesZeros(server);
         }
 
         @Override

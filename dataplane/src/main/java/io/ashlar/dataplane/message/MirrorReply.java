@@ -58,10 +58,6 @@ public sealed interface MirrorReply {
         public static final long UNASKED = 0;
     }
 
-    /** The reply to a block status query: one {@code PageImage} kind per block. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Kinds(long id, byte[] kinds) implements MirrorReply {}
-
     /** The reply to {@code ListRuns}. */
     record Runs(long id, BlockRuns runs) implements MirrorReply {}
 

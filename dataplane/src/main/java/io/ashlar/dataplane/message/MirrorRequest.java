@@ -4,7 +4,6 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
@@ -22,11 +21,6 @@ import java.util.Optional;
  * which need no session.
  */
 public sealed interface MirrorRequest {
-
-    /** Whether the receiving server must support snapshots to understand this request. */
-    default boolean ofSnapshots() {
-        return false;
-    }
 
     /** Whether an idle coordinator also sends this request. */
     default boolean routine() {
@@ -61,13 +55,7 @@ public sealed interface MirrorRequest {
      * Appends a change to the mirror's journal. Changes are sent in the order of their sequence
      * numbers, and are answered by {@code Written}.
      */
-    record Write(JournalRecord.Write record) implements MirrorRequest {
-
-        @Override
-        public boolean ofSnapshots() {
-            return record.change() instanceof Change.Snapshot;
-        }
-    }
+    record Write(JournalRecord.Write record) implements MirrorRequest {}
 
     /** Makes every change up to sequence number {@code through} durable. */
     record Flush(long id, long through) implements MirrorRequest {}
@@ -80,9 +68,6 @@ public sealed interface MirrorRequest {
 
     /** Reads blocks. */
     record Read(long id, BlockRange range) implements MirrorRequest {}
-
-    /** Queries block status: whether each block is data, zeros or a hole. */
-    record Survey(long id, BlockRange range) implements MirrorRequest {}
 
     /** Lists the blocks that changed after sequence number {@code after}. */
     record ListChanged(long id, long after) implements MirrorRequest {}
@@ -117,65 +102,22 @@ public sealed interface MirrorRequest {
         public StartResync(long id, Position start, BlockSet stale) {
             this(id, start, stale, Optional.empty());
         }
-
-        @Override
-        public boolean ofSnapshots() {
-            return cuts.isPresent();
-        }
     }
 
     /** Lists the mirror's snapshot points. */
-    record ListCuts(long id) implements MirrorRequest {
-
-        @Override
-        public boolean ofSnapshots() {
-            return true;
-        }
-    }
+    record ListCuts(long id) implements MirrorRequest {}
 
     /**
      * Reads blocks of a snapshot. Snapshot data never changes, so this request belongs to no
      * session and needs no coordinator.
      */
-    record ReadAsOf(long id, Cut cut, BlockRange range) implements MirrorRequest {
+    record ReadAsOf(long id, Cut cut, BlockRange range) implements MirrorRequest {}
 
-        @Override
-        public boolean ofSnapshots() {
-            return true;
-        }
-    }
-
-    /** Queries the block status of a snapshot. Like {@code ReadAsOf}, it belongs to no session. */
-    record SurveyAsOf(long id, Cut cut, BlockRange range) implements MirrorRequest {
-
-        @Override
-        public boolean ofSnapshots() {
-            return true;
-        }
-    }
-
-    /**
-     * Queries the block status of those blocks of a snapshot that changed after sequence number
-     * {@code after}. The other blocks are reported as {@code ABSENT}. This request belongs to no
-     * session.
-     */
-    record ListSince(long id, Cut cut, long after, BlockRange range) implements MirrorRequest {
-
-        @Override
-        public boolean ofSnapshots() {
-            return true;
-        }
-    }
-
-    /**
-     * Queries block status as runs. A query of a snapshot belongs to no session. An older server
-     * gets {@code Survey}, {@code SurveyAsOf} or {@code ListSince} instead, and answers with {@code
-     * Kinds}.
-     */
+    /** Queries block status as runs. A query of a snapshot belongs to no session. */
     record ListRuns(long id, RunQuery query) implements MirrorRequest {
 
-        @Override
-        public boolean ofSnapshots() {
+        /** Whether it queries a snapshot. */
+        public boolean ofSnapshot() {
             return query.cut().isPresent();
         }
     }

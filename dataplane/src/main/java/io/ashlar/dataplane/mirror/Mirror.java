@@ -196,11 +196,7 @@ public final class Mirror {
             onFence(link, message, fence);
         } else if (message.request() instanceof MirrorRequest.ReadAsOf read) {
             SnapshotReads.read(port, reply -> answer(sender(link, message), reply), read);
-        } else if (message.request() instanceof MirrorRequest.SurveyAsOf survey) {
-            SnapshotReads.survey(port, reply -> answer(sender(link, message), reply), survey);
-        } else if (message.request() instanceof MirrorRequest.ListSince since) {
-            SnapshotReads.since(port, reply -> answer(sender(link, message), reply), since);
-        } else if (message.request() instanceof MirrorRequest.ListRuns list && list.ofSnapshots()) {
+        } else if (message.request() instanceof MirrorRequest.ListRuns list && list.ofSnapshot()) {
             SnapshotReads.runs(port, reply -> answer(sender(link, message), reply), list);
         } else if (session.is(message.epoch(), message.conn(), link)) {
             requests.handle(message.request());

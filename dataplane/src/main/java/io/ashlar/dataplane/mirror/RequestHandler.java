@@ -61,12 +61,10 @@ final class RequestHandler {
             case MirrorRequest.Read read -> query(new StoreRequest.Read(read.range()), read.id());
             case MirrorRequest.ListRuns list ->
                     query(new StoreRequest.ListRuns(list.query()), list.id());
-            case MirrorRequest.Survey survey ->
-                    query(new StoreRequest.Survey(survey.range()), survey.id());
             case MirrorRequest.ListChanged list ->
                     query(new StoreRequest.ListChanged(list.after()), list.id());
             case MirrorRequest.ListCuts list -> query(new StoreRequest.ListCuts(), list.id());
-            case MirrorRequest.ReadAsOf _, MirrorRequest.SurveyAsOf _, MirrorRequest.ListSince _ ->
+            case MirrorRequest.ReadAsOf _ ->
                     throw new IllegalStateException("a snapshot read must be handled by Mirror");
             case MirrorRequest.ReadTail tail ->
                     query(new StoreRequest.ReadTail(tail.from(), tail.to(), TAIL_BYTES), tail.id());
@@ -240,8 +238,6 @@ final class RequestHandler {
                                         new MirrorReply.Cuts(id, cuts.cuts(), cuts.nextBytes()));
                         case StoreAnswer.Runs runs ->
                                 mirror.reply(asked, new MirrorReply.Runs(id, runs.runs()));
-                        case StoreAnswer.Kinds kinds ->
-                                mirror.reply(asked, new MirrorReply.Kinds(id, kinds.kinds()));
                         case StoreAnswer.Image image ->
                                 mirror.reply(asked, new MirrorReply.Image(id, image.image()));
                         case StoreAnswer.Zeros zeros ->

@@ -22,18 +22,6 @@ final class SnapshotReads {
                 answer -> to.accept(reply(read.id(), answer)));
     }
 
-    static void survey(MirrorPort port, Consumer<MirrorReply> to, MirrorRequest.SurveyAsOf survey) {
-        port.submit(
-                new StoreRequest.SurveyAsOf(survey.cut(), survey.range()),
-                answer -> to.accept(reply(survey.id(), answer)));
-    }
-
-    static void since(MirrorPort port, Consumer<MirrorReply> to, MirrorRequest.ListSince list) {
-        port.submit(
-                new StoreRequest.ListSince(list.cut(), list.after(), list.range()),
-                answer -> to.accept(reply(list.id(), answer)));
-    }
-
     static void runs(MirrorPort port, Consumer<MirrorReply> to, MirrorRequest.ListRuns list) {
         port.submit(
                 new StoreRequest.ListRuns(list.query()),
@@ -44,7 +32,6 @@ final class SnapshotReads {
         return switch (answer) {
             case StoreAnswer.Blocks blocks -> new MirrorReply.Blocks(id, blocks.payload());
             case StoreAnswer.Runs runs -> new MirrorReply.Runs(id, runs.runs());
-            case StoreAnswer.Kinds kinds -> new MirrorReply.Kinds(id, kinds.kinds());
             case StoreAnswer.Failed(ErrorCode code, String message) ->
                     new MirrorReply.Absent(id, code, message);
             case StoreAnswer.Corrupt corrupt ->

@@ -63,7 +63,6 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
 
     private String reason = "closed by the peer";
     private final Heartbeat heartbeat;
-    private boolean pings;
     private int framesRead;
     private long bytesRead;
 
@@ -186,7 +185,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         mayBeRefused = false;
         boolean expected =
                 (link.isPresent() && !lateRefusal)
-                        ? side.accepts(type) || (pings && type == side.beat())
+                        ? side.accepts(type) || type == side.beat()
                         : (type == side.greeting() || type == FrameType.REFUSAL)
                                 && header.bodyBytes() <= Hello.MAX_BYTES
                                 && header.payloadBytes() == 0;
@@ -273,12 +272,9 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         }
         reader.expect(version);
         writer.use(version);
-        OpenLink<S> up = new OpenLink<>(this, channel, theirs, version);
+        OpenLink<S> up = new OpenLink<>(this, channel, theirs);
         link = Optional.of(up);
-        pings = version >= WireCodec.PING_VERSION;
-        if (pings) {
-            heartbeat.start(channel.eventLoop());
-        }
+        heartbeat.start(channel.eventLoop());
         endpoint.metrics().linkUp();
         handler.up(up);
     }

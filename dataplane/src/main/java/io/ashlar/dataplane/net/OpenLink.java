@@ -2,7 +2,6 @@ package io.ashlar.dataplane.net;
 
 import io.ashlar.dataplane.net.wire.Hello;
 import io.ashlar.dataplane.net.wire.Identity;
-import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -13,13 +12,11 @@ final class OpenLink<S> implements PeerLink<S> {
     private final LinkChannel<S, ?> owner;
     private final Channel channel;
     private final Hello theirs;
-    private final int version;
 
-    OpenLink(LinkChannel<S, ?> owner, Channel channel, Hello theirs, int version) {
+    OpenLink(LinkChannel<S, ?> owner, Channel channel, Hello theirs) {
         this.owner = owner;
         this.channel = channel;
         this.theirs = theirs;
-        this.version = version;
     }
 
     @Override
@@ -40,26 +37,6 @@ final class OpenLink<S> implements PeerLink<S> {
     @Override
     public void send(S message) {
         owner.send(message);
-    }
-
-    @Override
-    public boolean callsRoll() {
-        return version >= WireCodec.ROLL_CALL_VERSION;
-    }
-
-    @Override
-    public boolean keepsSnapshots() {
-        return version >= WireCodec.SNAPSHOT_VERSION;
-    }
-
-    @Override
-    public boolean copiesZeros() {
-        return version >= WireCodec.RUNS_VERSION;
-    }
-
-    @Override
-    public boolean grantsClaims() {
-        return version >= WireCodec.CLAIM_VERSION;
     }
 
     @Override

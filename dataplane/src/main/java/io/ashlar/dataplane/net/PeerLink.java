@@ -32,22 +32,6 @@ public interface PeerLink<S> {
      */
     void send(S message);
 
-    /** Returns whether the remote server supports roll calls (wire.md, version 3). */
-    boolean callsRoll();
-
-    /** Returns whether the remote server supports snapshots (wire.md, version 4). */
-    boolean keepsSnapshots();
-
-    /** Returns whether the remote server lists and copies zero runs (wire.md, version 8). */
-    default boolean copiesZeros() {
-        return false;
-    }
-
-    /** Returns whether the remote server supports claims (wire.md, version 6). */
-    default boolean grantsClaims() {
-        return false;
-    }
-
     /** Returns how many TCP segments this side has retransmitted; 0 if that is unknown. */
     default long retransmissions() {
         return 0;

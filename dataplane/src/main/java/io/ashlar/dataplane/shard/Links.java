@@ -64,33 +64,6 @@ final class Links {
         return entry != null && entry.link != null;
     }
 
-    /**
-     * Returns whether the server supports roll calls, the check for disconnected clients (nbd.md).
-     * Returns true while there is no link to the server.
-     */
-    boolean callsRoll(ServerId server) {
-        ServerLink entry = byServer.get(server);
-        return entry == null || entry.link == null || entry.link.callsRoll();
-    }
-
-    /** Returns whether the server supports snapshots; true while there is no link to it. */
-    boolean keepsSnapshots(ServerId server) {
-        ServerLink entry = byServer.get(server);
-        return entry == null || entry.link == null || entry.link.keepsSnapshots();
-    }
-
-    /** Returns whether the link is up, and the server supports the claims of multipath hosts. */
-    boolean grantsClaims(ServerId server) {
-        ServerLink entry = byServer.get(server);
-        return entry != null && entry.link != null && entry.link.grantsClaims();
-    }
-
-    /** Returns whether the link is up, and the server lists and copies zero runs. */
-    boolean copiesZeros(ServerId server) {
-        ServerLink entry = byServer.get(server);
-        return entry != null && entry.link != null && entry.link.copiesZeros();
-    }
-
     /** Returns the servers to which links are needed, and whether each link is up. */
     Map<ServerId, Boolean> states() {
         Map<ServerId, Boolean> states = new HashMap<>();

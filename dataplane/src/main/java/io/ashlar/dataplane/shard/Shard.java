@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.shard;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -19,7 +18,6 @@ import io.ashlar.dataplane.lease.ServedEpoch;
 import io.ashlar.dataplane.lease.VolumeHost;
 import io.ashlar.dataplane.lease.VolumeReading;
 import io.ashlar.dataplane.message.FromMirror;
-import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
@@ -303,16 +301,6 @@ public final class Shard implements AutoCloseable {
         }
 
         @Override
-        public boolean copiesZeros(ServerId server) {
-            return links.copiesZeros(server);
-        }
-
-        @Override
-        public boolean keepsSnapshots(ServerId server) {
-            return links.keepsSnapshots(server);
-        }
-
-        @Override
         public OriginSource open(Origin origin) {
             return new OriginBlocks(Shard.this, origin);
         }
@@ -331,16 +319,6 @@ public final class Shard implements AutoCloseable {
         @Override
         public void send(ServerId server, ToMirror message) {
             Shard.this.send(server, message);
-        }
-
-        @Override
-        public boolean callsRoll(ServerId server) {
-            return links.callsRoll(server);
-        }
-
-        @Override
-        public boolean grantsClaims(ServerId server) {
-            return links.grantsClaims(server);
         }
     }
 
@@ -433,25 +411,9 @@ public final class Shard implements AutoCloseable {
             Shard there = placements.flatMap(all -> all.of(message)).orElse(this);
             ReplyPath back = new ReplyPath.Here(this);
             there.loop.execute(() -> there.mirrors.received(back, message));
-        } else if (message.request().ofSnapshots() && !links.keepsSnapshots(server)) {
-            loop.execute(() -> received(tooOld(server, message)));
         } else {
             links.send(server, message);
         }
-    }
-
-    /**
-     * Creates a local error reply in place of sending a snapshot request to a server whose release
-     * has no snapshots. That server would close the link if it received the request.
-     */
-    private static FromMirror tooOld(ServerId server, ToMirror message) {
-        return new FromMirror(
-                message.mirror(),
-                message.epoch(),
-                message.conn(),
-                new MirrorReply.Failed(
-                        ErrorCode.WRONG_VERSION,
-                        "server '" + server + "' runs a version without snapshots: upgrade it"));
     }
 
     /** Delivers a mirror's reply to a coordinator or snapshot reader of this shard. */

@@ -29,13 +29,6 @@ public sealed interface StoreAnswer {
     /** The reply to {@code ListChanged}. */
     record Changed(BlockSet blocks) implements StoreAnswer {}
 
-    /**
-     * The reply to a block status request. It has one status code per block, such as {@code
-     * PageImage.DATA} or {@code PageImage.HOLE}.
-     */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Kinds(byte[] kinds) implements StoreAnswer {}
-
     /** The reply to {@code ListRuns}. */
     record Runs(BlockRuns runs) implements StoreAnswer {}
 

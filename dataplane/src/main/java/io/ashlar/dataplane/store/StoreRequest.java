@@ -63,15 +63,6 @@ public sealed interface StoreRequest {
      */
     record ReadAsOf(Cut cut, BlockRange range) implements StoreRequest {}
 
-    /** Returns the block status of a range in a snapshot. Fails like {@code ReadAsOf}. */
-    record SurveyAsOf(Cut cut, BlockRange range) implements StoreRequest {}
-
-    /**
-     * Returns the block status, as of a snapshot, of the blocks whose version in that snapshot has
-     * a sequence number above {@code after}. Fails like {@code ReadAsOf}.
-     */
-    record ListSince(Cut cut, long after, BlockRange range) implements StoreRequest {}
-
     /** Lists the mirror's snapshot points. */
     record ListCuts() implements StoreRequest {}
 
@@ -87,12 +78,6 @@ public sealed interface StoreRequest {
             keep = Set.copyOf(keep);
         }
     }
-
-    /**
-     * Returns the block status of a range: one status code per block, as defined in {@code
-     * PageImage}.
-     */
-    record Survey(BlockRange range) implements StoreRequest {}
 
     /** Returns block status as runs. For a snapshot, it fails like {@code ReadAsOf}. */
     record ListRuns(RunQuery query) implements StoreRequest {}

@@ -47,11 +47,4 @@ public record Admission(long changes, List<Long> numbers) {
         return number <= changes && !admits(number);
     }
 
-    /**
-     * Whether the volume has no publications. Only then may an older server, which cannot enforce
-     * them, forward client I/O.
-     */
-    public boolean open() {
-        return numbers.isEmpty();
-    }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.dataplane.journal.BlockRuns;
 import static io.ashlar.dataplane.TestValues.blocks;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
@@ -208,8 +209,9 @@ final class InheritanceTest implements BlockSource {
                     if (request instanceof MirrorRequest.ListRuns survey) {
                         fixture.reply(
                                 mirror,
-                                new MirrorReply.Kinds(
-                                        survey.id(), new byte[survey.query().range().count()]));
+                                new MirrorReply.Runs(
+                                        survey.id(),
+                                        BlockRuns.of(new byte[survey.query().range().count()])));
                     }
                 }
             }

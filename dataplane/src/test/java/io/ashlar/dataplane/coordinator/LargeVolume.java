@@ -72,9 +72,6 @@ final class LargeVolume implements QuietPort {
     /** The zero runs of each member. */
     List<ZeroRun> zeros = List.of();
 
-    /** Whether the target's server has a version without zero runs. */
-    boolean olderTarget;
-
     int pagesRead;
     int listings;
 
@@ -162,11 +159,6 @@ final class LargeVolume implements QuietPort {
 
     boolean complete() {
         return coordinator.redundancy().missing() == 0;
-    }
-
-    @Override
-    public boolean copiesZeros(ServerId server) {
-        return !olderTarget || !server.equals(TARGET);
     }
 
     @Override

@@ -300,14 +300,6 @@ final class ResyncMemoryTest {
     }
 
     @Test
-    void anOlderTargetGetsZerosPageByPage() {
-        LargeVolume volume = trimmed(1, 2);
-        volume.olderTarget = true;
-        pass(2);
-        assertTrue(volume.coordinator.redundancy().blocksToCopy() > 16_000L * Blocks.PER_PAGE);
-    }
-
-    @Test
     void aPageThatChangesWhileTheRunsAreListedIsNotCopiedAsZeros() {
         LargeVolume volume = trimmed(1, 2);
         while (volume.listings == 0) {

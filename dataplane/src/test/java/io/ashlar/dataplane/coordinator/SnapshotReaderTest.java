@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
+import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.FlushedPosition;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -398,18 +399,26 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
                 && list.query().after().isPresent()) {
             assertEquals(seq, list.query().after().getAsLong());
             answer(
-                    new MirrorReply.Kinds(
+                    new MirrorReply.Runs(
                             list.id(),
-                            new byte[] {
-                                PageImage.ABSENT, PageImage.DATA, PageImage.HOLE, PageImage.ABSENT
-                            }));
+                            BlockRuns.of(
+                                    new byte[] {
+                                        PageImage.ABSENT,
+                                        PageImage.DATA,
+                                        PageImage.HOLE,
+                                        PageImage.ABSENT
+                                    })));
         } else if (!sent.isEmpty() && last().request() instanceof MirrorRequest.ListRuns all) {
             answer(
-                    new MirrorReply.Kinds(
+                    new MirrorReply.Runs(
                             all.id(),
-                            new byte[] {
-                                PageImage.DATA, PageImage.DATA, PageImage.ABSENT, PageImage.ZERO
-                            }));
+                            BlockRuns.of(
+                                    new byte[] {
+                                        PageImage.DATA,
+                                        PageImage.DATA,
+                                        PageImage.ABSENT,
+                                        PageImage.ZERO
+                                    })));
         }
         return found;
     }

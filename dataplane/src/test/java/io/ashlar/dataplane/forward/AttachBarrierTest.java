@@ -111,18 +111,6 @@ class AttachBarrierTest {
         assertTrue(arrived.result.isPresent());
     }
 
-    /** It would treat the roll call as a malformed frame. */
-    @Test
-    void aServerOfAnEarlierVersionIsNotAsked() {
-        pair.callsRoll = false;
-        arrives("client");
-        Pair.Got<Done> arrived = new Pair.Got<>();
-        before.arrive(arrived);
-        assertEquals(List.of("client"), settled);
-        assertTrue(arrived.result.isPresent());
-        assertEquals(0, link.fromHolder.size() + link.toHolder.size());
-    }
-
     @Test
     void aSessionThatOpensTooLateIsClosed() {
         before.detach();

@@ -44,15 +44,12 @@ class ClaimsTest {
         return arrive((_, reply) -> reply.done(pair.route(true)), host, isNew);
     }
 
-    /** The link uses an earlier wire version, so the lease holder gets no name for this path. */
+    /** Returns a forwarded path, whose host is known only by its id. */
     private ManualPath remote() {
         return arrive(
-                (_, reply) -> pair.forwarder.open(Pair.VOLUME, "v", Pair.HOLDER, reply),
-                HOST,
-                true);
-    }
+                (_, reply) -> pair.forwarder.open(Pair.VOLUME, "v", Pair.HOLDER, reply), new HostIdentity(HOST.id(), Optional.empty()), true); }
 
-    private ManualPath arrive(FailoverVolume.Guide guide, HostIdentity host, boolean isNew) {
+ private ManualPath arrive(FailoverVolume.Guide guide, HostIdentity host, boolean isNew) {
         return arrive(guide, host, isNew, new PathLosses());
     }
 
@@ -360,22 +357,6 @@ class ClaimsTest {
         assertEquals(0, pair.content[0]);
         takeClaim(path);
         assertDone(write);
-    }
-
-    @Test
-    void aHolderWithoutClaimsServesReadsButNoChanges() {
-        pair.grantsClaims = false;
-        ManualPath path = remote();
-        Pair.Got<Done> write = path.write(1);
-        path.volume.read(0, 1, new Pair.Got<>());
-        settle();
-        pair.passTime(PathClaim.REFUSAL_PAUSE_MILLIS);
-        settle();
-
-        assertDone(path.arrival);
-        assertFailed(ErrorCode.FENCED, write);
-        assertEquals(List.of("read"), pair.lastAttachment().executed);
-        assertEquals(List.of(NON_OPTIMIZED), path.states);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.forward;
 
+import io.ashlar.dataplane.volume.Admission;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,7 +38,7 @@ class FailoverVolumeTest {
     }
 
     private static Route route(AttachedVolume volume, long epoch, long losses) {
-        return new Route(volume, new ServerId("holder"), epoch, losses, false);
+        return routeTo(volume, epoch, losses, false);
     }
 
     private FailoverVolume client(Route route) {
@@ -261,7 +262,7 @@ class FailoverVolumeTest {
     void aClientThatComesBackAsANewOneIsToldOnce() {
         ManualVolume route = manual();
         route.flushes = true;
-        FailoverVolume back = client(new Route(route, new ServerId("holder"), 6, 1, true));
+        FailoverVolume back = client(routeTo(route, 6, 1, true));
         Pair.Got<Done> early = Pair.flush(back);
         Pair.Got<Done> late = Pair.flush(back);
         route.answerAll();
@@ -276,7 +277,7 @@ class FailoverVolumeTest {
         for (String name : List.of("silent", "broken", "stays")) {
             ManualVolume route = manual();
             route.flushes = true;
-            FailoverVolume client = client(new Route(route, new ServerId("holder"), 6, 1, true));
+            FailoverVolume client = client(routeTo(route, 6, 1, true));
             client.onLossesTold(losses -> confirmed.add(name + losses));
             if (!name.equals("silent")) {
                 Pair.flush(client);
@@ -329,7 +330,7 @@ class FailoverVolumeTest {
         first.lose();
         ManualVolume second = manual();
         second.flushes = true;
-        find(new Route(second, new ServerId("holder"), 6, 1, true));
+        find(routeTo(second, 6, 1, true));
         Pair.Got<Done> flush = Pair.flush(volume);
         second.answerAll();
         assertEquals(Optional.of(ErrorCode.LOST_UNFLUSHED), flush.failure);
@@ -558,5 +559,22 @@ class FailoverVolumeTest {
         refusedWrite();
         volume.leaving();
         assertEquals(List.of("lost"), told);
+    }
+
+    private static Route routeTo(AttachedVolume volume, long epoch, long losses, boolean untold) {
+        PathRegistry unused =
+                new PathRegistry() {
+                    @Override
+                    public Entry entry(Listener listener) {
+                        throw new AssertionError("these clients are no multipath hosts");
+                    }
+
+                    @Override
+                    public AttachedVolume under(long claim) {
+                        throw new AssertionError("these clients are no multipath hosts");
+                    }
+                };
+        return new Route(
+                volume, new ServerId("holder"), epoch, losses, untold, Admission.OPEN, unused);
     }
 }

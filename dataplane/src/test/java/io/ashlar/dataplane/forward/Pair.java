@@ -62,16 +62,6 @@ final class Pair {
         }
 
         @Override
-        public boolean keepsSnapshots() {
-            return true;
-        }
-
-        @Override
-        public boolean callsRoll() {
-            return callsRoll;
-        }
-
-        @Override
         public void close(String reason) {
             throw new AssertionError(reason);
         }
@@ -109,8 +99,6 @@ final class Pair {
     long epoch = 5;
     long losses;
     boolean untold;
-    boolean callsRoll = true;
-    boolean grantsClaims = true;
     int looks;
 
     /** Decides when the volume has settled for a claim. */
@@ -153,7 +141,7 @@ final class Pair {
         ManualVolume volume = new ManualVolume(loop, content);
         volume.onArrival = settled -> hostedSessions.arrived(VOLUME, settled);
         attachments.add(volume);
-        Optional<PathRegistry> paths = Optional.of(claims.registry(volume, local));
+        PathRegistry paths = claims.registry(volume, local);
         return new Route(volume, HOLDER, epoch, losses, untold, Admission.OPEN, paths);
     }
 
@@ -167,16 +155,6 @@ final class Pair {
         @Override
         public void send(ServerId server, ToHolder message) {
             up.ifPresent(link -> link.toHolder.add(WireCodec.encode(message)));
-        }
-
-        @Override
-        public boolean callsRoll(ServerId server) {
-            return callsRoll;
-        }
-
-        @Override
-        public boolean grantsClaims(ServerId server) {
-            return grantsClaims;
         }
     }
 

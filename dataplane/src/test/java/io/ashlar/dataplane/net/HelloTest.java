@@ -75,25 +75,10 @@ class HelloTest {
         rig.far.awaitUp();
     }
 
-    /** A frame that the peer does not know would end the link. */
     @Test
-    void onlyAPeerOfVersionThreeIsAskedWhoseClientsLeft() throws Exception {
-        HostPort address = rig.listen(0).address();
-        for (int version = 1; version <= 3; version++) {
-            byte[] hello = Rig.hello(Rig.CLUSTER, Rig.FAR, 1, version, Hello.ROLE_PEER);
-            rig.raw(address).getOutputStream().write(hello);
-            assertEquals(version == 3, rig.far.awaitUp().link().callsRoll());
-        }
-    }
-
-    @Test
-    void onlyAPeerOfVersionSixIsAskedForClaims() throws Exception {
-        HostPort address = rig.listen(0).address();
-        for (int version = 3; version <= 6; version++) {
-            byte[] hello = Rig.hello(Rig.CLUSTER, Rig.FAR, 1, version, Hello.ROLE_PEER);
-            rig.raw(address).getOutputStream().write(hello);
-            assertEquals(version == 6, rig.far.awaitUp().link().grantsClaims());
-        }
+    void refusesAServerBeforeThePreviousRelease() throws Exception {
+        byte[] hello = Rig.hello(Rig.CLUSTER, Rig.FAR, 1, WireCodec.VERSION - 1, Hello.ROLE_PEER);
+        assertEquals(ErrorCode.WRONG_VERSION, answer(hello));
     }
 
     @Test
@@ -111,7 +96,7 @@ class HelloTest {
 
     @Test
     void refusesRequestsBeforeTheHello() throws Exception {
-        byte[] release = WireCodec.encode(new RandomMessages(1).to(new MirrorRequest.Release()));
+        byte[] release = Frames.of(new RandomMessages(1).to(new MirrorRequest.Release()), FrameType.HELLO);
         assertEquals(ErrorCode.INVALID, answer(release));
     }
 
@@ -194,7 +179,7 @@ class HelloTest {
                 socket.getOutputStream()
                         .write(
                                 Frames.of(
-                                        new Hello(self, Rig.NEAR, 1, 1, Hello.ROLE_PEER, 3),
+                                        new Hello(self, Rig.NEAR, WireCodec.VERSION, WireCodec.VERSION, Hello.ROLE_PEER, 3),
                                         FrameType.WELCOME));
                 List<Object> said = Frames.decode(socket.getInputStream().readAllBytes());
                 assertEquals(ErrorCode.NOT_FOUND, ((Refusal) said.getLast()).code());

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.net;
 
+import io.ashlar.dataplane.net.wire.WireCodec;
 import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
@@ -132,7 +133,7 @@ public final class Rig implements AutoCloseable {
     }
 
     static byte[] hello() {
-        return hello(CLUSTER, FAR, 1, 1, Hello.ROLE_PEER);
+        return hello(CLUSTER, FAR, 1, WireCodec.VERSION, Hello.ROLE_PEER);
     }
 
     public long count(String name) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.net;
 
+import io.ashlar.dataplane.net.wire.WireCodec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,7 +51,7 @@ class SilenceTest {
         try (ServerSocket mute = new ServerSocket(0)) {
             rig.connect(new HostPort("127.0.0.1", mute.getLocalPort()));
             try (Socket socket = mute.accept()) {
-                socket.getOutputStream().write(welcome(2));
+                socket.getOutputStream().write(welcome());
                 rig.near.awaitUp();
                 assertTrue(rig.near.awaitDown().startsWith("nothing received for "));
             }
@@ -61,7 +62,7 @@ class SilenceTest {
     @Test
     void theListenerLeavesACallerThatHasFallenSilent() throws Exception {
         Socket caller = rig.raw(rig.listen(0).address());
-        caller.getOutputStream().write(Rig.hello(Rig.CLUSTER, Rig.FAR, 1, 2, Hello.ROLE_PEER));
+        caller.getOutputStream().write(Rig.hello());
         rig.far.awaitUp();
         assertTrue(rig.far.awaitDown().startsWith("nothing received for "));
         assertEquals(1, rig.count("net.links.silent"));
@@ -73,7 +74,7 @@ class SilenceTest {
         caller.getOutputStream().write(Rig.hello());
         rig.far.awaitUp();
         // Else writing the welcome may meet the reset, and reading only an end.
-        caller.getInputStream().readNBytes(welcome(1).length);
+        caller.getInputStream().readNBytes(welcome().length);
         caller.setSoLinger(true, 0);
         caller.close();
         String reason = rig.far.awaitDown();
@@ -83,31 +84,13 @@ class SilenceTest {
     @Test
     void aPingIsAnsweredWithAPong() throws Exception {
         Socket caller = rig.raw(rig.listen(0).address());
-        caller.getOutputStream().write(Rig.hello(Rig.CLUSTER, Rig.FAR, 2, 2, Hello.ROLE_PEER));
+        caller.getOutputStream().write(Rig.hello());
         rig.far.awaitUp();
-        caller.getInputStream().readNBytes(welcome(2).length);
-        caller.getOutputStream().write(Frames.of(FrameType.PING, FrameType.HELLO));
+        caller.getInputStream().readNBytes(welcome().length);
+        caller.getOutputStream()
+                .write(Frames.of(WireCodec.VERSION, FrameType.PING, FrameType.HELLO));
         byte[] pong = caller.getInputStream().readNBytes(FrameHeader.BYTES);
-        assertEquals(FrameType.PONG, Frames.decode(2, pong).getFirst());
-    }
-
-    @Test
-    void aPeerOfVersionOneIsLeftInPeace() throws Exception {
-        Socket caller = rig.raw(rig.listen(0).address());
-        caller.getOutputStream().write(Rig.hello());
-        rig.far.awaitUp();
-        assertEquals(Optional.empty(), rig.far.within(5 * SILENCE.toMillis()));
-    }
-
-    @Test
-    void aPingIsNothingThatVersionOneKnows() throws Exception {
-        Socket caller = rig.raw(rig.listen(0).address());
-        caller.getOutputStream().write(Rig.hello());
-        rig.far.awaitUp();
-        byte[] ping = Frames.of(FrameType.PING, FrameType.HELLO);
-        ping[4] = 1;
-        caller.getOutputStream().write(Frames.reseal(ping));
-        assertEquals("unexpected PING", rig.far.awaitDown());
+        assertEquals(FrameType.PONG, Frames.decode(WireCodec.VERSION, pong).getFirst());
     }
 
     @Test
@@ -137,18 +120,22 @@ class SilenceTest {
         rig.loops.forEach(loop -> loop.execute(blocked::acquireUninterruptibly));
         try {
             Identity self = new Identity(Rig.CLUSTER, Rig.NEAR, 1);
-            Hello hello = new Hello(self, Rig.FAR, 2, 2, Hello.ROLE_PEER, PeerTarget.PROBE);
+            Hello hello =
+                    new Hello(
+                            self, Rig.FAR, 1, WireCodec.VERSION, Hello.ROLE_PEER, PeerTarget.PROBE);
             caller.getOutputStream().write(Frames.of(hello, FrameType.HELLO));
-            caller.getInputStream().readNBytes(welcome(2).length);
-            caller.getOutputStream().write(Frames.of(FrameType.PING, FrameType.HELLO));
+            caller.getInputStream().readNBytes(welcome().length);
+            caller.getOutputStream()
+                    .write(Frames.of(WireCodec.VERSION, FrameType.PING, FrameType.HELLO));
             byte[] pong = caller.getInputStream().readNBytes(FrameHeader.BYTES);
-            assertEquals(FrameType.PONG, Frames.decode(2, pong).getFirst());
+            assertEquals(FrameType.PONG, Frames.decode(WireCodec.VERSION, pong).getFirst());
         } finally {
             blocked.release(2);
         }
     }
 
-    private static byte[] welcome(int version) {
+    private static byte[] welcome() {
+        int version = WireCodec.VERSION;
         Identity self = new Identity(Rig.CLUSTER, Rig.FAR, 1);
         Hello hello = new Hello(self, Rig.NEAR, version, version, Hello.ROLE_PEER, 3);
         return Frames.of(hello, FrameType.WELCOME);

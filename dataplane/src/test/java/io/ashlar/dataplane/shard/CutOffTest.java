@@ -55,7 +55,6 @@ final class CutOffTest implements ControlPlane {
 
     private final MasterKeys keys =
             TestValues.masterKeys(directory.resolve("keys"), "01".repeat(32));
-    private Optional<EarlierVersion> earlier = Optional.empty();
     private final List<Integer> dialled = new CopyOnWriteArrayList<>();
     private final EventLoopGroup loops = Transport.best().loops(1);
     private final Shard shard =
@@ -66,13 +65,11 @@ final class CutOffTest implements ControlPlane {
                     new Devices(List.of()),
                     (server, index, loop, handler) -> {
                         dialled.add(index);
-                        earlier.ifPresent(handler::up);
                         return () -> {};
                     },
                     this,
                     (_, _) -> {});
 
-    private Optional<WrappedKey> key = Optional.empty();
     private long epoch;
     private long released;
 
@@ -82,7 +79,7 @@ final class CutOffTest implements ControlPlane {
     }
 
     private VolumeView view(ServerState state) {
-        return OneMirrorVolume.view(epoch, new VolumePolicy(1, 1).withKey(key), state);
+        return OneMirrorVolume.view(epoch, new VolumePolicy(1, 1), state);
     }
 
     /** What became of an attempt to attach. */
@@ -187,58 +184,9 @@ final class CutOffTest implements ControlPlane {
         onLoop(() -> assertEquals(List.of(), shard.knownVolumes()));
     }
 
-    /** Records the messages sent to a server that runs the released version. */
-    private record EarlierVersion(EventLoop loop, List<ToPeer> sent) implements PeerLink<ToPeer> {
 
-        @Override
-        public Identity peer() {
-            throw new AssertionError("nobody has to ask");
-        }
 
-        @Override
-        public int shard() {
-            return 0;
-        }
 
-        @Override
-        public void send(ToPeer message) {
-            sent.add(message);
-        }
-
-        @Override
-        public boolean callsRoll() {
-            return true;
-        }
-
-        @Override
-        public boolean keepsSnapshots() {
-            return false;
-        }
-
-        @Override
-        public void close(String reason) {}
-    }
-
-    private List<ToPeer> sentToAnEarlierVersion() {
-        EarlierVersion link = new EarlierVersion(shard.loop(), new ArrayList<>());
-        earlier = Optional.of(link);
-        onLoop(() -> shard.volume(view(ServerState.ALIVE)).care());
-        onLoop(() -> {}); // what that left to do
-        assertEquals(1, epoch);
-        return link.sent;
-    }
-
-    /** It would lose the key that lies beside a mirror. */
-    @Test
-    void anEarlierVersionGetsNoMirrorOfAnEncryptedVolume() {
-        key = Optional.of(keys.wrap(VolumeKey.random()));
-        assertEquals(List.of(), sentToAnEarlierVersion());
-    }
-
-    @Test
-    void anEarlierVersionKeepsMirrorsOfOtherVolumes() {
-        assertFalse(sentToAnEarlierVersion().isEmpty());
-    }
 
     // ---- ControlPlane, as if its answers came at once ----
 

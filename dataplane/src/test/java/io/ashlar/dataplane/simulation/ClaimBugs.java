@@ -9,7 +9,6 @@ import io.ashlar.dataplane.volume.AttachedVolume;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -23,7 +22,7 @@ final class ClaimBugs {
 
     /** Alters the statuses that a route's path sees. Changes under a forged claim are unchecked. */
     private static Route altered(Route route, UnaryOperator<PathStatus> alter) {
-        PathRegistry real = route.paths().orElseThrow();
+        PathRegistry real = route.paths();
         PathRegistry paths =
                 new PathRegistry() {
                     @Override
@@ -43,7 +42,7 @@ final class ClaimBugs {
                 route.losses(),
                 route.untold(),
                 route.admission(),
-                Optional.of(paths));
+                paths);
     }
 
     private record Altering(PathRegistry.Listener path, UnaryOperator<PathStatus> alter)

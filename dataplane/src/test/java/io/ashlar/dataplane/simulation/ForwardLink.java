@@ -84,16 +84,6 @@ final class ForwardLink implements PeerLink<FromPeer> {
     }
 
     @Override
-    public boolean keepsSnapshots() {
-        return true;
-    }
-
-    @Override
-    public boolean callsRoll() {
-        return true;
-    }
-
-    @Override
     public void close(String reason) {
         cable.breakNow();
     }

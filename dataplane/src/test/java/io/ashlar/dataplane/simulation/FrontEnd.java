@@ -110,16 +110,6 @@ final class FrontEnd implements LeasePort {
     }
 
     @Override
-    public boolean copiesZeros(ServerId server) {
-        return true;
-    }
-
-    @Override
-    public boolean keepsSnapshots(ServerId server) {
-        return true;
-    }
-
-    @Override
     public OriginSource open(Origin origin) {
         return new ModelOrigin(process, origin);
     }
@@ -157,16 +147,6 @@ final class FrontEnd implements LeasePort {
 
     private CoordinatorEpoch coordinatorEpochOf(MirrorId mirror) {
         return process.coordinatorEpochs().latest(world.volumeOf(mirror));
-    }
-
-    @Override
-    public boolean callsRoll(ServerId server) {
-        return true;
-    }
-
-    @Override
-    public boolean grantsClaims(ServerId server) {
-        return true;
     }
 
     /** The process has ended. */

@@ -260,10 +260,7 @@ final class ModelDevice implements DeviceStore {
                     StoreRequest.Verify _,
                     StoreRequest.ListChanged _,
                     StoreRequest.ListRuns _,
-                    StoreRequest.Survey _,
                     StoreRequest.ReadAsOf _,
-                    StoreRequest.SurveyAsOf _,
-                    StoreRequest.ListSince _,
                     StoreRequest.ListCuts _,
                     StoreRequest.KeepSnapshots _,
                     StoreRequest.ReadImage _,
@@ -305,11 +302,8 @@ final class ModelDevice implements DeviceStore {
             case StoreRequest.Verify verify -> mirror.verify(verify.page());
             case StoreRequest.ListChanged list ->
                     new StoreAnswer.Changed(mirror.changedAfter(list.after()));
-            case StoreRequest.Survey survey -> mirror.survey(survey.range());
             case StoreRequest.ReadAsOf read -> mirror.readAsOf(read.cut(), read.range());
-            case StoreRequest.SurveyAsOf survey -> mirror.surveyAsOf(survey.cut(), survey.range());
             case StoreRequest.ListRuns list -> mirror.runs(list.query());
-            case StoreRequest.ListSince list -> mirror.since(list);
             case StoreRequest.ListCuts _ -> new StoreAnswer.Cuts(mirror.cuts(), 0);
             case StoreRequest.KeepSnapshots keep -> {
                 mirror.keep(keep);

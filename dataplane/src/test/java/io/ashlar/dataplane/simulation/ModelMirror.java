@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
+import java.util.Optional;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
@@ -444,14 +445,6 @@ final class ModelMirror {
         return new StoreAnswer.Corrupt(Arrays.copyOf(bad, n), Arrays.copyOf(seqs, n));
     }
 
-    StoreAnswer survey(BlockRange range) {
-        byte[] kinds = new byte[range.count()];
-        for (int i = 0; i < kinds.length; i++) {
-            kinds[i] = cells[(int) range.first() + i].kind();
-        }
-        return new StoreAnswer.Kinds(kinds);
-    }
-
     /** The snapshots that it has, in order. */
     List<Cut> cuts() {
         return cuts;
@@ -489,48 +482,29 @@ final class ModelMirror {
         return new StoreAnswer.Blocks(new Payload(bytes, checksums));
     }
 
-    StoreAnswer surveyAsOf(Cut cut, BlockRange range) {
-        if (!has(cut, range)) {
-            return new StoreAnswer.Failed(ErrorCode.NOT_FOUND, "mirror " + id + " lacks " + cut);
-        }
-        byte[] kinds = new byte[range.count()];
-        for (int i = 0; i < kinds.length; i++) {
-            kinds[i] = cells[(int) range.first() + i].asOf(cut.at().seq()).reportedKind();
-        }
-        return new StoreAnswer.Kinds(kinds);
-    }
-
     /** Answers with at most three runs, so that callers must continue a partial answer. */
     StoreAnswer runs(RunQuery query) {
-        StoreAnswer all =
-                query.cut()
-                        .map(cut ->
-                                query.after().isEmpty()
-                                        ? surveyAsOf(cut, query.range())
-                                        : since(
-                                                new StoreRequest.ListSince(
-                                                        cut,
-                                                        query.after().getAsLong(),
-                                                        query.range())))
-                        .orElseGet(() -> survey(query.range()));
-        return all instanceof StoreAnswer.Kinds(byte[] kinds)
-                ? new StoreAnswer.Runs(
-                        new BlockRuns(BlockRuns.of(kinds).runs().stream().limit(3).toList()))
-                : all;
-    }
-
-    StoreAnswer since(StoreRequest.ListSince list) {
-        BlockRange range = list.range();
-        if (stale.intersects(range) || !cuts.contains(list.cut())) {
+        BlockRange range = query.range();
+        Optional<Cut> cut = query.cut();
+        if (cut.isPresent() && !has(cut.get(), range)) {
             return new StoreAnswer.Failed(
-                    ErrorCode.NOT_FOUND, "mirror " + id + " lacks " + list.cut());
+                    ErrorCode.NOT_FOUND, "mirror " + id + " lacks " + cut.get());
         }
         byte[] kinds = new byte[range.count()];
         for (int i = 0; i < kinds.length; i++) {
-            StoredBlock then = cells[(int) range.first() + i].asOf(list.cut().at().seq());
-            kinds[i] = then.seq() > list.after() ? then.reportedKind() : PageImage.ABSENT;
+            StoredBlock now = cells[(int) range.first() + i];
+            if (cut.isEmpty()) {
+                kinds[i] = now.kind();
+            } else {
+                StoredBlock then = now.asOf(cut.get().at().seq());
+                kinds[i] =
+                        then.seq() > query.after().orElse(-1)
+                                ? then.reportedKind()
+                                : PageImage.ABSENT;
+            }
         }
-        return new StoreAnswer.Kinds(kinds);
+        return new StoreAnswer.Runs(
+                new BlockRuns(BlockRuns.of(kinds).runs().stream().limit(3).toList()));
     }
 
     List<ZeroRun> zeroRuns() {

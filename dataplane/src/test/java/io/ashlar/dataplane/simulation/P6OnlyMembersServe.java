@@ -94,9 +94,8 @@ final class P6OnlyMembersServe implements Checker {
         boolean reads =
                 switch (message.request()) {
                     case MirrorRequest.ReadImage read -> !onlyDamaged(extent, read);
-                    case MirrorRequest.ListRuns list -> !list.ofSnapshots();
+                    case MirrorRequest.ListRuns list -> !list.ofSnapshot();
                     case MirrorRequest.Read _,
-                            MirrorRequest.Survey _,
                             MirrorRequest.ReadTail _,
                             MirrorRequest.ListZeros _ ->
                             true;
@@ -113,9 +112,7 @@ final class P6OnlyMembersServe implements Checker {
                             MirrorRequest.JoinReady _,
                             MirrorRequest.Repair _,
                             MirrorRequest.ListCuts _,
-                            MirrorRequest.ReadAsOf _,
-                            MirrorRequest.SurveyAsOf _,
-                            MirrorRequest.ListSince _ ->
+                            MirrorRequest.ReadAsOf _ ->
                             false;
                 };
         if (reads

@@ -1,36 +1,17 @@
 package io.ashlar.dataplane.net.wire;
 
 import io.ashlar.common.block.BlockRange;
-import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.RunQuery;
-import io.ashlar.dataplane.message.MirrorRequest;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Encodes and decodes block status queries and their runs. */
 final class BlockRunsCodec {
 
-    /** An older mirror answers for the whole range, so it is asked for at most 256 MiB. */
-    private static final int MAX_OLDER_BLOCKS = 256 * Blocks.PER_PAGE;
-
     private static final int KIND_BITS = 2;
 
     private BlockRunsCodec() {}
-
-    /** Returns the equivalent request for a server without {@code ListRuns}. */
-    static MirrorRequest forOlderServer(long id, RunQuery query) {
-        BlockRange range =
-                new BlockRange(
-                        query.range().first(), Math.min(query.range().count(), MAX_OLDER_BLOCKS));
-        if (query.cut().isEmpty()) {
-            return new MirrorRequest.Survey(id, range);
-        }
-        return query.after().isEmpty()
-                ? new MirrorRequest.SurveyAsOf(id, query.cut().get(), range)
-                : new MirrorRequest.ListSince(
-                        id, query.cut().get(), query.after().getAsLong(), range);
-    }
 
     /** Writes what follows the query's range. */
     static void putQuery(FrameWriter out, RunQuery query) {

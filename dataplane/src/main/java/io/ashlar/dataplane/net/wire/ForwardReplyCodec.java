@@ -65,10 +65,7 @@ final class ForwardReplyCodec {
         return out;
     }
 
-    /**
-     * Omits the publications of a volume that never had any, so that older servers can read the
-     * frame.
-     */
+    /** Omits the publications of a volume that never had any. */
     private static void putOpened(FrameWriter out, ForwardReply.Opened opened) {
         out.i64(opened.sizeBytes()).i64(opened.losses()).u8(opened.untold() ? 1 : 0).zeros(7);
         Admission admission = opened.admission();

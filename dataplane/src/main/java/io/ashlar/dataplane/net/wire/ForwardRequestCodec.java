@@ -30,9 +30,7 @@ final class ForwardRequestCodec {
                         begin(out, to, FrameType.FORWARD_ADD_PATH, add.path()), add.host().id());
                 out.i64(add.losses().due()).i64(add.losses().told());
                 out.u8(add.claimIfFree() ? 1 : 0).zeros(7);
-                if (out.version() >= WireCodec.HOST_NAME_VERSION) {
-                    add.host().name().ifPresent(name -> LabelCodec.putUuid(out, name));
-                }
+                add.host().name().ifPresent(name -> LabelCodec.putUuid(out, name));
             }
             case ForwardRequest.RemovePath(long path) ->
                     begin(out, to, FrameType.FORWARD_REMOVE_PATH, path);

@@ -42,10 +42,6 @@ public final class FrameWriter {
         version = agreed;
     }
 
-    int version() {
-        return version;
-    }
-
     /** Discards the previous frame and starts a new one. */
     public void begin(FrameType type, long mirror, long epoch, long conn, long id) {
         if (frame.capacity() > USUAL_BYTES) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.net.wire;
 
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -31,9 +32,9 @@ public record Hello(
 
     private static final int MAX_NAME_BYTES = 255;
 
-    /** Returns this server's hello, with all versions that it supports. */
+    /** Returns this server's hello. */
     public static Hello of(Identity self, ServerId to, int shard) {
-        return new Hello(self, to, WireCodec.OLDEST_VERSION, WireCodec.VERSION, ROLE_PEER, shard);
+        return new Hello(self, to, WireCodec.VERSION, WireCodec.VERSION, ROLE_PEER, shard);
     }
 
     /** Returns a copy that names only the negotiated version. */
@@ -86,20 +87,17 @@ public record Hello(
         if (role != ROLE_PEER) {
             throw new StorageException(ErrorCode.INVALID, "unknown role of a link: " + role);
         }
-        int version = Math.min(maxVersion, WireCodec.VERSION);
-        if (version < Math.max(minVersion, WireCodec.OLDEST_VERSION)) {
+        if (maxVersion < WireCodec.VERSION) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
-                    self.server()
-                            + " speaks versions "
-                            + WireCodec.OLDEST_VERSION
-                            + " to "
-                            + WireCodec.VERSION
-                            + ", not "
-                            + minVersion
-                            + " to "
-                            + maxVersion);
+                    ClusterVersion.tooOld("server '" + from.server() + "'"));
         }
-        return version;
+        if (minVersion > WireCodec.VERSION) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION,
+                    "%s speaks version %s, not %s to %s"
+                            .formatted(self.server(), WireCodec.VERSION, minVersion, maxVersion));
+        }
+        return WireCodec.VERSION;
     }
 }

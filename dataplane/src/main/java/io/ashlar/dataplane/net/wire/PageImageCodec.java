@@ -11,8 +11,6 @@ final class PageImageCodec {
 
     static final int MASK_WORDS = Blocks.PER_PAGE / Long.SIZE;
 
-    private static final int KINDS_PER_BYTE = 4;
-
     private PageImageCodec() {}
 
     static void put(FrameWriter out, PageImage image) {
@@ -53,35 +51,6 @@ final class PageImageCodec {
                 throw new IllegalArgumentException("blocks of a page out of order");
             }
         }
-    }
-
-    /** Packs two bits a block, so that the block status of a whole extent fits in one frame. */
-    static void putKinds(FrameWriter out, byte[] kinds) {
-        if (kinds.length > WireCodec.MAX_SURVEY_BLOCKS) {
-            throw new IllegalArgumentException("a survey of " + kinds.length + " blocks");
-        }
-        out.i32(kinds.length);
-        for (int i = 0; i < kinds.length; i += KINDS_PER_BYTE) {
-            int packed = 0;
-            for (int j = 0; j < KINDS_PER_BYTE && i + j < kinds.length; j++) {
-                packed |= checkKind(kinds[i + j], PageImage.ABSENT) << (2 * j);
-            }
-            out.u8(packed);
-        }
-    }
-
-    static byte[] takeKinds(BodyReader body) {
-        int count = body.i32();
-        if (count < 0 || count > WireCodec.MAX_SURVEY_BLOCKS) {
-            throw new IllegalArgumentException("a survey of " + count + " blocks");
-        }
-        byte[] packed = body.bytes((count + KINDS_PER_BYTE - 1) / KINDS_PER_BYTE);
-        byte[] kinds = new byte[count];
-        for (int i = 0; i < count; i++) {
-            int kind = packed[i / KINDS_PER_BYTE] >> (2 * (i % KINDS_PER_BYTE)) & 3;
-            kinds[i] = (byte) kind;
-        }
-        return kinds;
     }
 
     private static byte checkKind(byte kind, byte most) {

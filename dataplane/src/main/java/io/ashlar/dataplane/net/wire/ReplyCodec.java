@@ -54,10 +54,6 @@ final class ReplyCodec {
                     begin(from, FrameType.CORRUPT, id).i32(bad.length).i64s(bad).i64s(seqs);
             case MirrorReply.Runs(long id, BlockRuns runs) ->
                     BlockRunsCodec.put(begin(from, FrameType.RUNS, id), runs);
-            case MirrorReply.Kinds(long id, byte[] kinds) -> {
-                begin(from, FrameType.KINDS, id);
-                PageImageCodec.putKinds(out, kinds);
-            }
             case MirrorReply.Changed(long id, BlockSet blocks) -> {
                 begin(from, FrameType.CHANGED, id);
                 BlockSetCodec.put(out, blocks);
@@ -112,7 +108,6 @@ final class ReplyCodec {
             case BLOCKS -> new MirrorReply.Blocks(id, body.payload(body.blocksLeft()));
             case CORRUPT -> takeCorrupt(id, body);
             case RUNS -> new MirrorReply.Runs(id, BlockRunsCodec.take(body));
-            case KINDS -> new MirrorReply.Kinds(id, PageImageCodec.takeKinds(body));
             case CHANGED -> new MirrorReply.Changed(id, BlockSetCodec.take(body));
             case TAIL -> new MirrorReply.Tail(id, RecordCodec.takeTail(body));
             case IMAGE -> new MirrorReply.Image(id, PageImageCodec.take(body));

@@ -44,8 +44,7 @@ final class RequestCodec {
             case MirrorRequest.Flush(long id, long through) ->
                     begin(to, FrameType.FLUSH, id).i64(through);
             case MirrorRequest.Fence(DeviceId device, MirrorLabel label, boolean mayCreate) -> {
-                Optional<Lineage> lineage =
-                        label.lineage().filter(_ -> out.version() >= WireCodec.LINEAGE_VERSION);
+                Optional<Lineage> lineage = label.lineage();
                 begin(to, FrameType.FENCE, 0)
                         .u8(mayCreate ? 1 : 0)
                         .u8(lineage.isPresent() ? 1 : 0)
@@ -60,8 +59,6 @@ final class RequestCodec {
                 begin(to, FrameType.MEMBER, 0);
                 LabelCodec.put(out, roster);
             }
-            case MirrorRequest.Survey(long id, BlockRange range) ->
-                    putRange(to, FrameType.SURVEY, id, checkSurveyable(range));
             case MirrorRequest.ListChanged(long id, long after) ->
                     begin(to, FrameType.LIST_CHANGED, id).i64(after);
             case MirrorRequest.ReadTail(long id, long from, long through) ->
@@ -81,14 +78,6 @@ final class RequestCodec {
                 cuts.ifPresent(all -> SnapshotPointCodec.put(out, all));
                 BlockSetCodec.put(out, stale);
             }
-            case MirrorRequest.ListRuns(long id, RunQuery query)
-                    when out.version() < WireCodec.RUNS_VERSION ->
-                    put(
-                            new ToMirror(
-                                    to.mirror(),
-                                    to.epoch(),
-                                    to.conn(),
-                                    BlockRunsCodec.forOlderServer(id, query)));
             case MirrorRequest.ListRuns(long id, RunQuery query) -> {
                 putRange(to, FrameType.LIST_RUNS, id, checkSurveyable(query.range()));
                 BlockRunsCodec.putQuery(out, query);
@@ -97,14 +86,6 @@ final class RequestCodec {
             case MirrorRequest.ReadAsOf(long id, Cut cut, BlockRange range) -> {
                 putRange(to, FrameType.READ_AS_OF, id, checkReadable(range));
                 SnapshotPointCodec.put(out, cut);
-            }
-            case MirrorRequest.SurveyAsOf(long id, Cut cut, BlockRange range) -> {
-                putRange(to, FrameType.SURVEY_AS_OF, id, checkSurveyable(range));
-                SnapshotPointCodec.put(out, cut);
-            }
-            case MirrorRequest.ListSince(long id, Cut cut, long after, BlockRange range) -> {
-                putRange(to, FrameType.LIST_SINCE, id, checkSurveyable(range));
-                SnapshotPointCodec.put(out.i64(after), cut);
             }
             case MirrorRequest.CopyPage(long id, PageImage image) -> {
                 begin(to, FrameType.COPY_PAGE, id);
@@ -144,7 +125,6 @@ final class RequestCodec {
             case FLUSH -> new MirrorRequest.Flush(id, body.i64());
             case MEMBER -> new MirrorRequest.Member(LabelCodec.takeRoster(body));
             case READ -> new MirrorRequest.Read(id, checkReadable(takeRange(body)));
-            case SURVEY -> new MirrorRequest.Survey(id, checkSurveyable(takeRange(body)));
             case LIST_CHANGED -> new MirrorRequest.ListChanged(id, body.i64());
             case READ_TAIL -> new MirrorRequest.ReadTail(id, body.i64(), body.i64());
             case READ_IMAGE -> takeReadImage(id, body);
@@ -157,14 +137,9 @@ final class RequestCodec {
                 BlockRange range = checkReadable(takeRange(body));
                 yield new MirrorRequest.ReadAsOf(id, SnapshotPointCodec.takeOne(body), range);
             }
-            case SURVEY_AS_OF -> {
-                BlockRange range = checkSurveyable(takeRange(body));
-                yield new MirrorRequest.SurveyAsOf(id, SnapshotPointCodec.takeOne(body), range);
-            }
             case LIST_RUNS ->
                     new MirrorRequest.ListRuns(
                             id, BlockRunsCodec.takeQuery(checkSurveyable(takeRange(body)), body));
-            case LIST_SINCE -> takeListSince(id, body);
             case COPY_PAGE -> new MirrorRequest.CopyPage(id, PageImageCodec.take(body));
             case LIST_ZEROS -> new MirrorRequest.ListZeros(id);
             case COPY_ZEROS -> new MirrorRequest.CopyZeros(id, ZeroRunCodec.take(body));
@@ -192,12 +167,6 @@ final class RequestCodec {
         List<Cut> cuts = SnapshotPointCodec.take(body);
         return new MirrorRequest.StartResync(
                 id, start, BlockSetCodec.take(body), Optional.of(cuts));
-    }
-
-    private static MirrorRequest takeListSince(long id, BodyReader body) {
-        BlockRange range = checkSurveyable(takeRange(body));
-        long after = body.i64();
-        return new MirrorRequest.ListSince(id, SnapshotPointCodec.takeOne(body), after, range);
     }
 
     private static MirrorRequest takeReadImage(long id, BodyReader body) {

@@ -15,40 +15,14 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Encodes and decodes messages, one per frame, and defines the wire versions and frame limits.
- * Links encode directly into their send buffers. The methods that take or return byte arrays use
- * the same encoding.
+ * Encodes and decodes messages, one per frame, and defines the wire version and frame limits. Links
+ * encode directly into their send buffers. The methods that take or return byte arrays use the same
+ * encoding.
  */
 public final class WireCodec {
 
-    /** The newest wire version, which two servers of this release use. */
+    /** The wire version of this release, and of the previous one. */
     public static final int VERSION = 8;
-
-    /**
-     * The oldest supported wire version. Its messages have the same encoding in all later versions.
-     */
-    static final int OLDEST_VERSION = 1;
-
-    /** The first version with {@code PING} and {@code PONG}. */
-    public static final int PING_VERSION = 2;
-
-    /** The first version with roll calls, by which servers detect disconnected clients. */
-    public static final int ROLL_CALL_VERSION = 3;
-
-    /** The first version with snapshots. */
-    public static final int SNAPSHOT_VERSION = 4;
-
-    /** The first version whose mirror labels include the clone lineage. */
-    static final int LINEAGE_VERSION = 5;
-
-    /** The first version with the paths and claims of multipath hosts. */
-    public static final int CLAIM_VERSION = 6;
-
-    /** The first version that identifies a multipath host by its name alone. */
-    static final int HOST_NAME_VERSION = 7;
-
-    /** The first version with runs, in block status and in resyncs. */
-    public static final int RUNS_VERSION = 8;
 
     /** The most blocks that one message carries or asks to read (1 MiB). */
     public static final int MAX_BLOCKS = 256;
@@ -67,7 +41,7 @@ public final class WireCodec {
      * @throws IllegalArgumentException if it exceeds the limits of a frame
      */
     public static byte[] encode(ToPeer message) {
-        FrameWriter out = new FrameWriter(OLDEST_VERSION);
+        FrameWriter out = new FrameWriter(VERSION);
         put(message, out);
         return frame(out);
     }
@@ -78,7 +52,7 @@ public final class WireCodec {
      * @throws IllegalArgumentException if it exceeds the limits of a frame
      */
     public static byte[] encode(FromPeer message) {
-        FrameWriter out = new FrameWriter(OLDEST_VERSION);
+        FrameWriter out = new FrameWriter(VERSION);
         put(message, out);
         return frame(out);
     }
@@ -136,7 +110,7 @@ public final class WireCodec {
     private static <M> M decodeOne(byte[] frame, BiFunction<FrameHeader, BodyReader, M> codec) {
         OneFrame<M> one = new OneFrame<>(codec);
         ByteBuf in = Unpooled.wrappedBuffer(frame);
-        new FrameReader(OLDEST_VERSION).read(in, one);
+        new FrameReader(VERSION).read(in, one);
         if (one.message.isEmpty() || in.isReadable()) {
             throw new StorageException(
                     ErrorCode.INVALID, "the buffer does not hold exactly one frame");

@@ -31,11 +31,10 @@ final class NamespaceUuids {
             Optional<UUID> uuid;
             try {
                 uuid =
-                        Rejections.ifSupported(() ->
-                                        Rejections.expect(
-                                                metadata.apply(new Query.ReadIdentity(volume)),
-                                                Answer.Identity.class))
-                                .flatMap(Answer.Identity::adopted)
+                        Rejections.expect(
+                                        metadata.apply(new Query.ReadIdentity(volume)),
+                                        Answer.Identity.class)
+                                .adopted()
                                 .map(DiskIdentity::uuid);
             } catch (StorageException e) {
                 reply.failed(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));

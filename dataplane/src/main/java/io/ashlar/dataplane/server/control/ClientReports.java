@@ -48,7 +48,7 @@ public final class ClientReports {
     }
 
     /**
-     * Reports the clients, if that is due. A leader of an earlier version refuses the report.
+     * Reports the clients, if that is due.
      *
      * @param now a monotonic time in nanoseconds
      */

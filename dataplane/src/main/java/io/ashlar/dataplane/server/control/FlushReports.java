@@ -30,7 +30,7 @@ public final class FlushReports {
      */
     public static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** The backoff after a refusal. A leader that runs an earlier version refuses reports. */
+    /** The backoff after a refusal. */
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
 
     /** How many reports of idle extents may follow each other without the interval. */

@@ -11,7 +11,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.HostKeyPages;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.metadata.model.HostKeyStatus;
 import java.nio.file.Path;
@@ -66,7 +65,7 @@ public final class HostKeyCache implements HostKeySource {
             update();
         }
         topic.ifChanged(() -> {
-            table = Rejections.ifSupported(pages::all).orElse(table);
+            table = pages.all();
             update();
             return true;
         });

@@ -23,7 +23,6 @@ import io.ashlar.metadata.model.VolumeView;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -101,11 +100,9 @@ public final class Maintenance {
         return servers.changed();
     }
 
-    /** Empty if the leader runs an earlier version, and therefore judges no server. */
-    private Optional<Avoided> avoided() {
+    private Avoided avoided() {
         return switch (client.ask(new Query.ShowAvoided())) {
-            case Answer.Avoidance(Avoided avoided) -> Optional.of(avoided);
-            case Answer.Rejected no when no.code() == ErrorCode.WRONG_VERSION -> Optional.empty();
+            case Answer.Avoidance(Avoided avoided) -> avoided;
             case Answer other ->
                     throw new StorageException(
                             ErrorCode.UNAVAILABLE,
@@ -127,13 +124,12 @@ public final class Maintenance {
                             .filter(ServerRow::inMaintenance)
                             .map(ServerRow::id)
                             .collect(Collectors.toSet());
-            Optional<Avoided> avoided = avoided();
+            Avoided avoided = avoided();
             for (Shard shard : shards) {
                 shard.execute(() -> {
                     shard.avoidForReads(slow);
                     shard.maintenance(inMaintenance);
-                    shard.avoid(
-                            avoided.orElse(Avoided.NONE), avoided.isPresent() ? alive : Set.of());
+                    shard.avoid(avoided, alive);
                 });
             }
             return true;

@@ -11,8 +11,7 @@ import java.util.function.ToLongFunction;
 /**
  * Lets periodic tasks skip metadata queries whose answers have not changed. Each heartbeat reply
  * carries a {@link Notice} with change counters, and a query is repeated only when its counter has
- * changed. If the replies carry no notice, because the metadata group runs an earlier version,
- * every query is sent. Thread-safe.
+ * changed. While the replies carry no notice, every query is sent. Thread-safe.
  */
 public final class Notices {
     private volatile Optional<Notice> last = Optional.empty();
@@ -40,7 +39,7 @@ public final class Notices {
         }
     }
 
-    /** Returns whether heartbeats are answered without a notice, by an earlier version. */
+    /** Returns whether heartbeats are answered without a notice. */
     public boolean unsupported() {
         return answered && last.isEmpty();
     }

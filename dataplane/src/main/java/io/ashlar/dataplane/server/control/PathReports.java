@@ -38,9 +38,6 @@ public final class PathReports {
 
     private long queuedAt;
 
-    /** Whether a leader of an earlier version has refused the last report. */
-    private boolean oldLeader;
-
     public PathReports(
             Holder self, MetadataClient client, Supplier<List<ConnectedHost>> controllers) {
         this.self = self;
@@ -54,9 +51,6 @@ public final class PathReports {
      * @param now a monotonic time in nanoseconds
      */
     public void poll(long now) {
-        if (oldLeader && !isIdleOver(now)) {
-            return;
-        }
         if (unsent.size() == 0) {
             queueChanges(now);
         }
@@ -123,12 +117,10 @@ public final class PathReports {
 
     /** Sends the queued reports. Returns false if the leader needs all connections again. */
     private boolean send() {
-        oldLeader = false; // also if sending fails
-        ReportQueue.Outcome outcome = unsent.send();
-        oldLeader = outcome == ReportQueue.Outcome.UNSUPPORTED;
-        if (outcome != ReportQueue.Outcome.SENT) {
+        boolean sent = unsent.send();
+        if (!sent) {
             reported = Map.of();
         }
-        return outcome != ReportQueue.Outcome.GAP;
+        return sent;
     }
 }

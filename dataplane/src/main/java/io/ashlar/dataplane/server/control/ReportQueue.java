@@ -15,14 +15,6 @@ import java.util.function.LongFunction;
  * One thread calls it.
  */
 final class ReportQueue {
-    /** The result of sending. After a refusal, the queue is empty, and the next report is 0. */
-    enum Outcome {
-        SENT,
-        /** The leader lacks an earlier report. */
-        GAP,
-        /** The leader's version does not know the report. */
-        UNSUPPORTED
-    }
 
     private final MetadataClient client;
     private final Deque<Query> unsent = new ArrayDeque<>();
@@ -48,22 +40,23 @@ final class ReportQueue {
     }
 
     /**
-     * Sends the queued reports.
+     * Sends the queued reports. Returns false if the leader lacks an earlier one; the queue is then
+     * empty, and the next report is 0.
      *
      * @throws StorageException if a report fails; it stays in the queue
      */
-    Outcome send() {
+    boolean send() {
         for (; !unsent.isEmpty(); unsent.remove()) {
             if (client.ask(unsent.element())
                     instanceof Answer.Rejected(ErrorCode code, String message)) {
-                if (code != ErrorCode.CONFLICT && code != ErrorCode.WRONG_VERSION) {
+                if (code != ErrorCode.CONFLICT) {
                     throw new StorageException(code, message);
                 }
                 unsent.clear();
                 number = 0;
-                return code == ErrorCode.CONFLICT ? Outcome.GAP : Outcome.UNSUPPORTED;
+                return false;
             }
         }
-        return Outcome.SENT;
+        return true;
     }
 }

@@ -5,7 +5,6 @@ import io.ashlar.common.time.Timeouts;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -74,12 +73,7 @@ public final class SettingsCache {
         do {
             List<VolumeId> asked = unknown.stream().limit(MAX_PER_QUERY).toList();
             Answer.CompressedVolumes answer =
-                    Rejections.ifSupported(() ->
-                                    Rejections.expect(
-                                            client.ask(new Query.ShowCompression(asked)),
-                                            Answer.CompressedVolumes.class))
-                            .orElseGet(
-                                    () -> new Answer.CompressedVolumes(-1, List.of(), List.of()));
+                    client.ask(new Query.ShowCompression(asked), Answer.CompressedVolumes.class);
             if (answer.changes() != changes
                     || (asked.isEmpty() && ++polls % POLLS_PER_EXPIRY == 0)) {
                 changes = answer.changes();

@@ -31,9 +31,6 @@ public final class SizeReports {
     /** The delay while a device is counting, because each poll advances the count. */
     private static final Duration COUNTING_INTERVAL = Duration.ofMillis(200);
 
-    /** The delay after a leader of an earlier version has refused a report. */
-    private static final Duration OLD_LEADER_INTERVAL = Duration.ofSeconds(10);
-
     /** How long a poll waits for the devices. A slower one keeps its previous sizes. */
     private static final Duration DEVICE_TIMEOUT = Duration.ofMillis(500);
 
@@ -184,14 +181,11 @@ public final class SizeReports {
 
     /** Sends the queued reports. Returns false if the leader needs all sizes again. */
     private boolean send() {
-        ReportQueue.Outcome outcome = unsent.send();
-        if (outcome != ReportQueue.Outcome.SENT) {
+        boolean sent = unsent.send();
+        if (!sent) {
             reported = Map.of();
             listed = List.of();
         }
-        if (outcome == ReportQueue.Outcome.UNSUPPORTED) {
-            pause = OLD_LEADER_INTERVAL;
-        }
-        return outcome != ReportQueue.Outcome.GAP;
+        return sent;
     }
 }

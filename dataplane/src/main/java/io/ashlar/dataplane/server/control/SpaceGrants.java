@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.server.control;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.lease.FlattenRequests;
@@ -98,10 +97,6 @@ public final class SpaceGrants {
             exempt(space.limitsCatchUp() ? Set.copyOf(space.awaited()) : refused());
             reserving = !space.reservations().isEmpty() || !space.awaited().isEmpty();
             flattens.grant(space.flattens());
-        } else if (answer instanceof Answer.Rejected no && no.code() == ErrorCode.WRONG_VERSION) {
-            reserving = false;
-            exempt(refused());
-            flattens.unmanaged();
         }
     }
 
@@ -128,7 +123,7 @@ public final class SpaceGrants {
         devices.forEach(device -> device.exempt(mirrors::contains));
     }
 
-    /** A leader of an earlier release does not say for which of these mirrors writes wait. */
+    /** Returns the mirrors whose resync a device has refused for lack of space. */
     private Set<MirrorId> refused() {
         return demand().refused().stream()
                 .map(SpaceDemand.RefusedCopy::mirror)

@@ -15,9 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the configured or detected class of each device to the metadata group. This is not part of
- * the registration, because a group with a peer of an earlier version cannot store classes; a
- * report is repeated until it can. Thread-safe.
+ * Sends the configured or detected class of each device to the metadata group. A report is repeated
+ * until it is accepted. Thread-safe.
  */
 public final class DeviceClassReports {
 

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.server.recovery;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
@@ -14,14 +13,13 @@ final class MirrorQueries {
     private MirrorQueries() {}
 
     /**
-     * Returns the selected mirrors. A leader of an earlier version selects none.
+     * Returns the selected mirrors.
      *
-     * @throws StorageException if the query fails for another reason
+     * @throws StorageException if the query fails
      */
     static List<MirrorId> ask(MetadataClient client, Query query) {
         return switch (client.ask(query)) {
             case Answer.Mirrors found -> found.mirrors();
-            case Answer.Rejected no when no.code() == ErrorCode.WRONG_VERSION -> List.of();
             case Answer.Rejected no -> throw new StorageException(no.code(), no.message());
             case Answer other -> throw new IllegalStateException("unexpected answer: " + other);
         };

@@ -114,9 +114,7 @@ public final class MirrorRollbackCheck implements GarbageCollection.RollbackChec
 
     /** Returns how many mirrors were compared. */
     private int check(DeviceStore device) {
-        RollbackReports.Walk walk =
-                reports.some(device.device(), this::rolledBack)
-                        .orElse(new RollbackReports.Walk(0, 0));
+        RollbackReports.Walk walk = reports.some(device.device(), this::rolledBack);
         if (walk.reported() > 0) {
             LOG.error(
                     "device {} was rolled back: {} of its mirrors lack flushed data. They are not trusted, and are resynced from the other servers",

@@ -10,7 +10,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,29 +41,22 @@ public final class RollbackReports {
     public void all(DeviceId device) {
         Walk last;
         do {
-            last =
-                    some(device, UnaryOperator.identity())
-                            .orElseThrow(() ->
-                                    failure(device, "the metadata leader runs an earlier version"));
+            last = some(device, UnaryOperator.identity());
         } while (last.reported() > 0);
     }
 
     /**
      * Reports the mirrors that {@code rolledBack} selects from each page.
      *
-     * @return empty if the leader runs an earlier version, which cannot list in-sync mirrors
      * @throws StorageException {@code UNAVAILABLE} if the metadata group does not answer, or
      *     refuses
      */
-    Optional<Walk> some(DeviceId device, UnaryOperator<List<InSyncMirror>> rolledBack) {
+    Walk some(DeviceId device, UnaryOperator<List<InSyncMirror>> rolledBack) {
         int listed = 0;
         int reported = 0;
         long after = 0;
         do {
             Answer answer = client.ask(new Query.ListInSyncMirrors(device, after));
-            if (answer instanceof Answer.Rejected no && no.code() == ErrorCode.WRONG_VERSION) {
-                return Optional.empty();
-            }
             if (!(answer instanceof Answer.InSyncMirrors page)) {
                 throw failure(device, answer);
             }
@@ -79,7 +71,7 @@ public final class RollbackReports {
             }
             after = page.next();
         } while (after != 0);
-        return Optional.of(new Walk(listed, reported));
+        return new Walk(listed, reported);
     }
 
     /**

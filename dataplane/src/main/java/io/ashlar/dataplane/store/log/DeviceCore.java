@@ -30,7 +30,6 @@ import io.ashlar.dataplane.store.log.read.FastPathReads;
 import io.ashlar.dataplane.store.log.read.LocationLoader;
 import io.ashlar.dataplane.store.log.read.Reads;
 import io.ashlar.dataplane.store.log.read.RunScan;
-import io.ashlar.dataplane.store.log.read.SnapshotDiffScan;
 import io.ashlar.dataplane.store.log.read.TailReads;
 import io.ashlar.dataplane.store.log.read.ZeroRunScan;
 import io.ashlar.dataplane.store.log.state.Device;
@@ -62,7 +61,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.slf4j.Logger;
@@ -389,8 +387,6 @@ final class DeviceCore {
                     StoreRequest.ReadAsOf _,
                     StoreRequest.ReadImage _,
                     StoreRequest.ListRuns _,
-                    StoreRequest.Survey _,
-                    StoreRequest.SurveyAsOf _,
                     StoreRequest.Verify _ ->
                     true;
             default -> false;
@@ -441,27 +437,9 @@ final class DeviceCore {
             }
             case StoreRequest.ListChanged(long after) ->
                     work.begin(new ChangedBlocksScan(mirror, after, () -> present(mirror), reply));
-            case StoreRequest.Survey(BlockRange range) -> {
-                if (within(mirror, range, reply)) {
-                    reply.accept(new StoreAnswer.Kinds(mirror.map.kinds(range)));
-                }
-            }
             case StoreRequest.ReadAsOf(Cut cut, BlockRange range) -> {
                 if (within(mirror, range, reply) && hasSnapshot(mirror, cut, range, reply)) {
                     reads.asOf(mirror, cut, range, reply);
-                }
-            }
-            case StoreRequest.SurveyAsOf(Cut cut, BlockRange range) -> {
-                if (within(mirror, range, reply) && hasSnapshot(mirror, cut, range, reply)) {
-                    mirror.versions
-                            .kinds(cut, range)
-                            .ifPresentOrElse(
-                                    kinds -> reply.accept(new StoreAnswer.Kinds(kinds)),
-                                    () ->
-                                            refuse(
-                                                    reply,
-                                                    ErrorCode.CORRUPT,
-                                                    "a part of the block map is damaged"));
                 }
             }
             case StoreRequest.ListRuns(RunQuery query) -> {
@@ -469,13 +447,6 @@ final class DeviceCore {
                         && (query.cut().isEmpty()
                                 || hasSnapshot(mirror, query.cut().get(), query.range(), reply))) {
                     reply.accept(new RunScan(mirror, device.cache, query).run());
-                }
-            }
-            case StoreRequest.ListSince list -> {
-                if (within(mirror, list.range(), reply)) {
-                    BooleanSupplier has =
-                            () -> hasSnapshot(mirror, list.cut(), list.range(), reply);
-                    work.begin(new SnapshotDiffScan(mirror, list, has, reply));
                 }
             }
             case StoreRequest.ListCuts _ -> {

@@ -150,8 +150,6 @@ final class MapMissQueue {
             case StoreRequest.ReadAsOf read -> Pages.of(read.range());
             case StoreRequest.ListRuns(RunQuery query) when query.after().isEmpty() ->
                     Pages.of(query.range());
-            case StoreRequest.Survey survey -> Pages.of(survey.range());
-            case StoreRequest.SurveyAsOf survey -> Pages.of(survey.range());
             case StoreRequest.ReadImage image -> Pages.of(image.page());
             case StoreRequest.Verify verify -> Pages.of(verify.page());
             default -> Optional.empty();

@@ -20,9 +20,6 @@ class FrameReaderTest {
     private final RandomMessages messages = new RandomMessages(3);
 
     private byte[] frame(FrameType type) {
-        if (type == FrameType.LIST_RUNS) {
-            return Frames.of(WireCodec.RUNS_VERSION, messages.listRuns(), FrameType.HELLO);
-        }
         for (Object message :
                 type.isRequest() ? messages.requests() : List.<Object>copyOf(messages.replies())) {
             byte[] frame = Frames.of(message, FrameType.HELLO);
@@ -142,7 +139,7 @@ class FrameReaderTest {
 
     @Test
     void aCountThatTheBodyCannotHoldIsRefused() {
-        for (FrameType type : List.of(FrameType.TAIL, FrameType.CORRUPT, FrameType.KINDS)) {
+        for (FrameType type : List.of(FrameType.TAIL, FrameType.CORRUPT, FrameType.RUNS)) {
             byte[] frame = Arrays.copyOf(frame(type), 64 + 4);
             edit(frame).putInt(40, 4).putInt(44, 0).putInt(64, Integer.MAX_VALUE);
             assertEquals(ErrorCode.INVALID, refusal(Frames.resealBody(frame, 4)), type.name());

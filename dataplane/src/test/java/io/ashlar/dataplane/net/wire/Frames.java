@@ -19,7 +19,7 @@ public final class Frames {
 
     /** The frame of a message, a hello, a refusal, or a sign of life, which is its type. */
     public static byte[] of(Object content, FrameType greeting) {
-        return of(WireCodec.OLDEST_VERSION, content, greeting);
+        return of(Hello.FRAME_VERSION, content, greeting);
     }
 
     /** The same; messages in this version. */
@@ -46,7 +46,7 @@ public final class Frames {
                 yield bytes(out);
             }
             case FrameType sign -> {
-                FrameWriter out = new FrameWriter(WireCodec.PING_VERSION);
+                FrameWriter out = new FrameWriter(version);
                 out.begin(sign, 0, 0, 0, 0);
                 yield bytes(out);
             }
@@ -76,7 +76,7 @@ public final class Frames {
 
     /** What a stream of version 1 holds, as it comes in these pieces. */
     public static List<Object> decode(byte[]... pieces) {
-        return decode(WireCodec.OLDEST_VERSION, pieces);
+        return decode(Hello.FRAME_VERSION, pieces);
     }
 
     /** What a stream holds, as it comes in these pieces. */

@@ -3,14 +3,6 @@ package io.ashlar.dataplane.net.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.block.BlockRange;
-import io.ashlar.common.id.MirrorId;
-import io.ashlar.common.id.SnapshotId;
-import io.ashlar.dataplane.journal.Cut;
-import io.ashlar.dataplane.journal.Position;
-import io.ashlar.dataplane.journal.RunQuery;
-import io.ashlar.dataplane.message.MirrorRequest;
-import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.net.wire.GoldenMessages.Golden;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,10 +12,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -51,56 +40,6 @@ class GoldenFramesTest {
         everything()
                 .forEach(message ->
                         assertEquals(hex(golden(message)), hex(frame(message)), message.file()));
-    }
-
-    @Test
-    void aServerOfVersion4GetsAFenceWithoutTheLineage() {
-        Golden before =
-                GoldenMessages.of(4).stream()
-                        .filter(one -> one.name().equals("fence-encrypted"))
-                        .findFirst()
-                        .orElseThrow();
-        Golden clone =
-                GoldenMessages.of(5).stream()
-                        .filter(one -> one.name().equals("fence-clone-cut"))
-                        .findFirst()
-                        .orElseThrow();
-
-        assertEquals(hex(golden(before)), hex(Frames.of(4, clone.content(), FrameType.HELLO)));
-    }
-
-    @Test
-    void aServerOfVersion6GetsAPathWithoutTheHostsName() {
-        Golden before = GoldenMessages.of(6).getFirst();
-        Golden named =
-                GoldenMessages.of(7).stream()
-                        .filter(one -> one.name().equals("forward-add-path-named"))
-                        .findFirst()
-                        .orElseThrow();
-
-        assertEquals(hex(golden(before)), hex(Frames.of(6, named.content(), FrameType.HELLO)));
-    }
-
-    @Test
-    void aServerOfVersion7GetsTheFormerQueriesForAShorterRange() {
-        BlockRange extent = new BlockRange(0, WireCodec.MAX_SURVEY_BLOCKS);
-        BlockRange shorter = new BlockRange(0, 65_536);
-        Cut cut = new Cut(new SnapshotId(1), new Position(2, 3));
-        Map.of(
-                        RunQuery.current(extent),
-                        new MirrorRequest.Survey(9, shorter),
-                        new RunQuery(extent, Optional.of(cut), OptionalLong.empty()),
-                        new MirrorRequest.SurveyAsOf(9, cut, shorter),
-                        new RunQuery(extent, Optional.of(cut), OptionalLong.of(1)),
-                        new MirrorRequest.ListSince(9, cut, 1, shorter))
-                .forEach((query, former) ->
-                        assertEquals(
-                                inVersion7(former),
-                                inVersion7(new MirrorRequest.ListRuns(9, query))));
-    }
-
-    private static String inVersion7(MirrorRequest request) {
-        return hex(Frames.of(7, new ToMirror(new MirrorId(1), 2, 3, request), FrameType.HELLO));
     }
 
     @Test

@@ -119,14 +119,6 @@ final class GoldenMessages {
                                     4,
                                     "read-as-of",
                                     to(new MirrorRequest.ReadAsOf(35, CUT, RANGE))),
-                            new Golden(
-                                    4,
-                                    "survey-as-of",
-                                    to(new MirrorRequest.SurveyAsOf(36, CUT, RANGE))),
-                            new Golden(
-                                    4,
-                                    "list-since",
-                                    to(new MirrorRequest.ListSince(40, CUT, 41, RANGE))),
                             new Golden(4, "cuts", from(new MirrorReply.Cuts(37, List.of(CUT), 40))),
                             new Golden(
                                     4,
@@ -305,7 +297,6 @@ final class GoldenMessages {
                 new MirrorRequest.Flush(13, 14),
                 new MirrorRequest.Member(roster()),
                 new MirrorRequest.Read(15, new BlockRange(16, 17)),
-                new MirrorRequest.Survey(18, new BlockRange(19, 0x123456)),
                 new MirrorRequest.ListChanged(20, 21),
                 new MirrorRequest.ReadTail(22, 23, 24),
                 new MirrorRequest.ReadImage(25, 26, new long[] {27, 28, 29, 30}),
@@ -329,7 +320,6 @@ final class GoldenMessages {
                 new MirrorReply.Flushed(49),
                 new MirrorReply.Blocks(50, payload()),
                 new MirrorReply.Corrupt(51, new long[] {52, 53}, new long[] {54, 55}),
-                new MirrorReply.Kinds(56, new byte[] {0, 1, 2, 2, 1}),
                 new MirrorReply.Changed(57, set()),
                 new MirrorReply.Tail(58, List.of(record(59), record(60))),
                 new MirrorReply.Image(61, image()),

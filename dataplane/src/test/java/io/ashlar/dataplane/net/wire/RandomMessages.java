@@ -66,7 +66,7 @@ public final class RandomMessages {
                 to(new MirrorRequest.Flush(number(), number())),
                 to(new MirrorRequest.Member(roster())),
                 to(new MirrorRequest.Read(number(), range(1 + random.nextInt(256)))),
-                to(new MirrorRequest.Survey(number(), range(1 + random.nextInt(1 << 22)))),
+                listRuns(),
                 to(new MirrorRequest.ListChanged(number(), number())),
                 to(new MirrorRequest.ReadTail(number(), number(), number())),
                 to(new MirrorRequest.ReadImage(number(), random.nextInt(16384), mask())),
@@ -77,10 +77,6 @@ public final class RandomMessages {
                 to(new MirrorRequest.Write(snapshot())),
                 to(new MirrorRequest.ListCuts(number())),
                 to(new MirrorRequest.ReadAsOf(number(), cut(), range(1 + random.nextInt(256)))),
-                to(new MirrorRequest.SurveyAsOf(number(), cut(), range(1 + random.nextInt(999)))),
-                to(
-                        new MirrorRequest.ListSince(
-                                number(), cut(), number(), range(1 + random.nextInt(999)))),
                 to(new MirrorRequest.CopyPage(number(), image())),
                 to(new MirrorRequest.JoinReady(number(), number())),
                 to(new MirrorRequest.Repair(number(), number(), payload(1))),
@@ -129,7 +125,6 @@ public final class RandomMessages {
                 from(new MirrorReply.Flushed(number())),
                 from(new MirrorReply.Blocks(number(), payload(1 + random.nextInt(4)))),
                 from(corrupt(random.nextInt(5))),
-                from(new MirrorReply.Kinds(number(), kinds(random.nextInt(2000)))),
                 from(new MirrorReply.Changed(number(), set())),
                 from(new MirrorReply.Runs(number(), BlockRuns.of(new byte[] {0, 1, 1, 2, 3}))),
                 from(new MirrorReply.Zeros(number(), List.of(zeroRun(), zeroRun()))),

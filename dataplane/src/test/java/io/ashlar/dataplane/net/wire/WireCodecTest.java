@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.net.wire;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import io.ashlar.dataplane.journal.RunQuery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -26,7 +26,6 @@ import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.message.ToPeer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,12 +45,6 @@ class WireCodecTest {
                 ToPeer back = WireCodec.decodeRequest(WireCodec.encode(message));
                 assertTrue(DeepEquality.same(message, back), "seed " + seed + ": " + message);
             }
-            ToMirror runs = random.listRuns();
-            assertEquals(
-                    List.of(runs),
-                    Frames.decode(
-                            WireCodec.VERSION,
-                            Frames.of(WireCodec.VERSION, runs, FrameType.HELLO)));
             for (FromPeer message : random.replies()) {
                 FromPeer back = WireCodec.decodeReply(WireCodec.encode(message));
                 assertTrue(DeepEquality.same(message, back), "seed " + seed + ": " + message);
@@ -122,15 +115,6 @@ class WireCodecTest {
     }
 
     @Test
-    void theSurveyOfAWholeExtentFitsAFrame() {
-        byte[] kinds = new byte[WireCodec.MAX_SURVEY_BLOCKS];
-        Arrays.fill(kinds, (byte) 2);
-        byte[] frame = WireCodec.encode(messages.from(new MirrorReply.Kinds(1, kinds)));
-        FromMirror back = (FromMirror) WireCodec.decodeReply(frame);
-        assertArrayEquals(kinds, assertInstanceOf(MirrorReply.Kinds.class, back.reply()).kinds());
-    }
-
-    @Test
     void aTailThatIsTooLongIsCutBetweenRecords() {
         List<JournalRecord.Write> records = new ArrayList<>();
         for (int seq = 1; seq <= 10; seq++) {
@@ -148,7 +132,8 @@ class WireCodecTest {
         List<MirrorRequest> tooMuch =
                 List.of(
                         new MirrorRequest.Read(1, new BlockRange(0, 257)),
-                        new MirrorRequest.Survey(1, new BlockRange(0, (1 << 22) + 1)));
+                        new MirrorRequest.ListRuns(
+                                1, RunQuery.current(new BlockRange(0, (1 << 22) + 1))));
         for (MirrorRequest request : tooMuch) {
             ToMirror message = messages.to(request);
             assertThrows(IllegalArgumentException.class, () -> WireCodec.encode(message));

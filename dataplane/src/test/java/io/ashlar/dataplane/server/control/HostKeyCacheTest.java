@@ -107,8 +107,8 @@ class HostKeyCacheTest {
     }
 
     @Test
-    void anEarlierLeaderHasNoKeysAndAMachineIsNeverOpen() {
-        poll(new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown query"));
+    void aMachineWithoutAKeyIsNeverOpen() {
+        poll(new Answer.HostKeyList(List.of(), Optional.empty(), 7));
         assertTrue(cache.isLoaded());
         assertEquals(HostKeys.NONE, cache.keysOf(HOST));
         assertEquals(REFUSED, cache.keysOf(MachineNqn.of("removed")));

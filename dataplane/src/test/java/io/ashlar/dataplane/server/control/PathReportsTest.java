@@ -149,19 +149,6 @@ class PathReportsTest {
     }
 
     @Test
-    void aLeaderOfAnEarlierVersionIsAskedRarely() {
-        connectMany(1);
-        answer = _ -> new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown query");
-        poll(PathReports.INTERVAL);
-        assertEquals(1, sent.size());
-        poll(PathReports.INTERVAL);
-        assertEquals(List.of(), sent);
-        answer = leader::heard;
-        poll(PathReports.IDLE_INTERVAL);
-        assertEquals(100, known().orElseThrow().size());
-    }
-
-    @Test
     void theControllersOfOneNodeAreOnePathUnderItsPublishedName() {
         String node = NodeNqn.nodeId("worker").orElseThrow();
         connected.addAll(List.of(host(node + ":3", 1, true), host(node + ":3", 1, false)));

@@ -35,15 +35,11 @@ class SizeReportsTest {
             new SizeReports(
                     SELF, ScriptedClient.NONE.answer(Query.ReportSizes.class, this::receive));
     private boolean losesReply;
-    private boolean oldLeader;
     private long now;
 
     private Answer receive(Query.ReportSizes report) {
         sent.add(report);
-        Answer answer =
-                oldLeader
-                        ? new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown query")
-                        : leader.heard(sent.getLast());
+        Answer answer = leader.heard(sent.getLast());
         if (losesReply) {
             throw new StorageException(ErrorCode.UNAVAILABLE, "the reply was lost");
         }
@@ -100,15 +96,6 @@ class SizeReportsTest {
         mirrors.set(0, space(1, 4096));
         assertEquals(List.of(space(1, 8192)), poll());
         assertEquals(List.of(space(1, 4096)), poll());
-    }
-
-    @Test
-    void aLeaderOfAnEarlierVersionIsNoFailure() {
-        oldLeader = true;
-        poll();
-        assertEquals(1, sent.size());
-        oldLeader = false;
-        assertEquals(mirrors, poll());
     }
 
     @Test

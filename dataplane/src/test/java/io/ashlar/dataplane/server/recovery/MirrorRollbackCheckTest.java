@@ -76,16 +76,6 @@ final class MirrorRollbackCheckTest {
     }
 
     @Test
-    void aLeaderOfAnEarlierVersionIsAskedOnce() {
-        MirrorRollbackCheck check = check(new Answer.Rejected(ErrorCode.WRONG_VERSION, "unknown"));
-        serversChanged(1);
-        check.run();
-
-        assertEquals(1, queries.size());
-        assertFalse(check.due());
-    }
-
-    @Test
     void aWalkThatFailsStaysDue() {
         MirrorRollbackCheck check = check(new Answer.Rejected(ErrorCode.UNAVAILABLE, "no leader"));
         serversChanged(1);

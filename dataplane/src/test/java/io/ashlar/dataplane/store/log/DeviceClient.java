@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.journal.BlockRuns;
+import io.ashlar.dataplane.journal.RunQuery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -64,5 +66,22 @@ interface DeviceClient {
 
     static void assertFull(StoreAnswer answer) {
         assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(StoreAnswer.Failed.class, answer).code());
+    }
+
+    /** Returns the status of each block in a query's range, which may take several answers. */
+    default byte[] kinds(MirrorId mirror, RunQuery query) {
+        BlockRange range = query.range();
+        BlockRuns.Builder all = new BlockRuns.Builder();
+        while (all.blocks() < range.count()) {
+            BlockRange rest =
+                    new BlockRange(range.first() + all.blocks(), range.count() - all.blocks());
+            StoreAnswer answer =
+                    settle(
+                            mirror,
+                            new StoreRequest.ListRuns(
+                                    new RunQuery(rest, query.cut(), query.after())));
+            all.addAll(assertInstanceOf(StoreAnswer.Runs.class, answer).runs());
+        }
+        return all.build().toKinds();
     }
 }

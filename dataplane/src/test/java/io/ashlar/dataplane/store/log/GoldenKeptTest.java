@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.journal.RunQuery;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -147,11 +147,7 @@ class GoldenKeptTest {
             kinds[block] = PageImage.DATA;
         }
         kinds[511] = PageImage.ZERO;
-        StoreAnswer.Kinds survey =
-                assertInstanceOf(
-                        StoreAnswer.Kinds.class,
-                        device.settle(Samples.M1, new StoreRequest.Survey(Samples.range(0, 600))));
-        assertArrayEquals(kinds, survey.kinds());
+        assertArrayEquals(kinds, device.kinds(Samples.M1, RunQuery.current(Samples.range(0, 600))));
 
         BlockSet changed = TestValues.blocks(Samples.range(300, 2));
         for (long block : new long[] {4, 5, 258, 511}) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.journal.RunQuery;
 import static io.ashlar.dataplane.store.log.DeviceClient.assertFull;
 import static io.ashlar.dataplane.store.log.Samples.CLUSTER;
 import static io.ashlar.dataplane.store.log.Samples.M1;
@@ -126,13 +127,9 @@ class LogStoreTest {
         assertEquals(
                 new StoreAnswer.Changed(changed),
                 client.settle(M1, new StoreRequest.ListChanged(1)));
-        StoreAnswer.Kinds kinds =
-                assertInstanceOf(
-                        StoreAnswer.Kinds.class,
-                        client.settle(M1, new StoreRequest.Survey(range(10, 4))));
         assertArrayEquals(
                 new byte[] {PageImage.DATA, PageImage.HOLE, PageImage.DATA, PageImage.HOLE},
-                kinds.kinds());
+                client.kinds(M1, RunQuery.current(range(10, 4))));
     }
 
     @Test

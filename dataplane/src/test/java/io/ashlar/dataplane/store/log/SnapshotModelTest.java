@@ -14,7 +14,6 @@ import io.ashlar.common.block.Checksum;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
-import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
@@ -311,41 +310,27 @@ class SnapshotModelTest {
         long[] last = changedAt.getOrDefault(cut.at().seq(), changed);
         int first = random.nextInt(BLOCKS / 2);
         BlockRange range = Samples.range(first, 1 + random.nextInt(BLOCKS - first));
+        MirrorState state = Objects.requireNonNull(device.device().mirrors.get(mirror));
         assertArrayEquals(
-                kinds(mirror, new StoreRequest.Survey(range)),
+                state.map.kinds(range),
                 runs(mirror, range, Optional.empty(), OptionalLong.empty()));
         assertArrayEquals(
-                kinds(mirror, new StoreRequest.SurveyAsOf(cut, range)),
+                state.versions.kinds(cut, range).orElseThrow(),
                 runs(mirror, range, Optional.of(cut), OptionalLong.empty()));
         for (long since : changedAt.keySet()) {
-            byte[] expected = kinds(mirror, new StoreRequest.SurveyAsOf(cut, range));
+            byte[] expected = state.versions.kinds(cut, range).orElseThrow();
             for (int i = 0; i < expected.length; i++) {
                 expected[i] = last[first + i] > since ? expected[i] : PageImage.ABSENT;
             }
             assertArrayEquals(
                     expected,
-                    kinds(mirror, new StoreRequest.ListSince(cut, since, range)),
+                    runs(mirror, range, Optional.of(cut), OptionalLong.of(since)),
                     () -> "from change " + since + " to " + cut + " on mirror " + mirror);
-            assertArrayEquals(
-                    expected, runs(mirror, range, Optional.of(cut), OptionalLong.of(since)));
         }
     }
 
     private byte[] runs(MirrorId mirror, BlockRange range, Optional<Cut> cut, OptionalLong after) {
-        BlockRuns.Builder all = new BlockRuns.Builder();
-        while (all.blocks() < range.count()) {
-            BlockRange rest =
-                    new BlockRange(range.first() + all.blocks(), range.count() - all.blocks());
-            StoreAnswer answer =
-                    device.settle(
-                            mirror, new StoreRequest.ListRuns(new RunQuery(rest, cut, after)));
-            all.addAll(assertInstanceOf(StoreAnswer.Runs.class, answer).runs());
-        }
-        return all.build().toKinds();
-    }
-
-    private byte[] kinds(MirrorId mirror, StoreRequest asked) {
-        return assertInstanceOf(StoreAnswer.Kinds.class, device.settle(mirror, asked)).kinds();
+        return device.kinds(mirror, new RunQuery(range, cut, after));
     }
 
     /** Deletes all snapshots, and checks that all their space is freed. */
@@ -362,9 +347,7 @@ class SnapshotModelTest {
         for (MirrorId mirror : List.of(M1, M2)) {
             MirrorState left = Objects.requireNonNull(device.device().mirrors.get(mirror));
             assertEquals(1, left.versions.maps().size());
-            StoreAnswer kinds =
-                    device.settle(mirror, new StoreRequest.Survey(Samples.range(0, BLOCKS)));
-            for (byte kind : assertInstanceOf(StoreAnswer.Kinds.class, kinds).kinds()) {
+            for (byte kind : device.kinds(mirror, RunQuery.current(Samples.range(0, BLOCKS)))) {
                 blocks += kind == PageImage.DATA ? 1 : 0;
             }
         }

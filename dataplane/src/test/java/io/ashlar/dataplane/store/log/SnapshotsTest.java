@@ -82,8 +82,7 @@ class SnapshotsTest {
     }
 
     private byte[] kinds(Cut cut, BlockRange range) {
-        StoreAnswer answer = client.settle(M1, new StoreRequest.SurveyAsOf(cut, range));
-        return assertInstanceOf(StoreAnswer.Kinds.class, answer).kinds();
+        return client.kinds(M1, new RunQuery(range, Optional.of(cut), OptionalLong.empty()));
     }
 
     private List<Cut> cuts() {
@@ -129,15 +128,20 @@ class SnapshotsTest {
         client.done(
                 M1, new StoreRequest.KeepSnapshots(Set.of(later.snapshot()), KnownIds.below(9)));
         assertEquals(List.of(12L, 600L, 601L), changed(later, 3));
-        StoreAnswer refused = client.settle(M1, new StoreRequest.ListSince(cut, 1, range(0, 1000)));
+        StoreAnswer refused =
+                client.settle(
+                        M1,
+                        new StoreRequest.ListRuns(
+                                new RunQuery(
+                                        range(0, 1000), Optional.of(cut), OptionalLong.of(1))));
         assertEquals(
                 ErrorCode.NOT_FOUND, assertInstanceOf(StoreAnswer.Failed.class, refused).code());
     }
 
     private List<Long> changed(Cut cut, long after) {
-        StoreAnswer answer =
-                client.settle(M1, new StoreRequest.ListSince(cut, after, range(0, 1000)));
-        byte[] kinds = assertInstanceOf(StoreAnswer.Kinds.class, answer).kinds();
+        byte[] kinds =
+                client.kinds(
+                        M1, new RunQuery(range(0, 1000), Optional.of(cut), OptionalLong.of(after)));
         return LongStream.range(0, kinds.length)
                 .filter(block -> kinds[(int) block] != PageImage.ABSENT)
                 .boxed()

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.journal.RunQuery;
+import java.util.OptionalLong;
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -379,9 +381,11 @@ class ZeroRangesTest {
     }
 
     private byte kind(Cut cut, long block) {
-        StoreAnswer answer =
-                device.settle(M1, new StoreRequest.SurveyAsOf(cut, Samples.range(block, 1)));
-        return assertInstanceOf(StoreAnswer.Kinds.class, answer).kinds()[0];
+        return device.kinds(
+                        M1,
+                        new RunQuery(
+                                Samples.range(block, 1), Optional.of(cut), OptionalLong.empty()))[
+                0];
     }
 
     private long changedAfter(long after) {
