@@ -46,5 +46,4 @@ public record Admission(long changes, List<Long> numbers) {
     public boolean refuses(long number) {
         return number <= changes && !admits(number);
     }
-
 }

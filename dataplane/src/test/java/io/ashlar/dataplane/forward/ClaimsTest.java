@@ -47,9 +47,12 @@ class ClaimsTest {
     /** Returns a forwarded path, whose host is known only by its id. */
     private ManualPath remote() {
         return arrive(
-                (_, reply) -> pair.forwarder.open(Pair.VOLUME, "v", Pair.HOLDER, reply), new HostIdentity(HOST.id(), Optional.empty()), true); }
+                (_, reply) -> pair.forwarder.open(Pair.VOLUME, "v", Pair.HOLDER, reply),
+                new HostIdentity(HOST.id(), Optional.empty()),
+                true);
+    }
 
- private ManualPath arrive(FailoverVolume.Guide guide, HostIdentity host, boolean isNew) {
+    private ManualPath arrive(FailoverVolume.Guide guide, HostIdentity host, boolean isNew) {
         return arrive(guide, host, isNew, new PathLosses());
     }
 

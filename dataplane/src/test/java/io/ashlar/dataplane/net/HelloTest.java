@@ -96,7 +96,8 @@ class HelloTest {
 
     @Test
     void refusesRequestsBeforeTheHello() throws Exception {
-        byte[] release = Frames.of(new RandomMessages(1).to(new MirrorRequest.Release()), FrameType.HELLO);
+        byte[] release =
+                Frames.of(new RandomMessages(1).to(new MirrorRequest.Release()), FrameType.HELLO);
         assertEquals(ErrorCode.INVALID, answer(release));
     }
 
@@ -179,7 +180,13 @@ class HelloTest {
                 socket.getOutputStream()
                         .write(
                                 Frames.of(
-                                        new Hello(self, Rig.NEAR, WireCodec.VERSION, WireCodec.VERSION, Hello.ROLE_PEER, 3),
+                                        new Hello(
+                                                self,
+                                                Rig.NEAR,
+                                                WireCodec.VERSION,
+                                                WireCodec.VERSION,
+                                                Hello.ROLE_PEER,
+                                                3),
                                         FrameType.WELCOME));
                 List<Object> said = Frames.decode(socket.getInputStream().readAllBytes());
                 assertEquals(ErrorCode.NOT_FOUND, ((Refusal) said.getLast()).code());

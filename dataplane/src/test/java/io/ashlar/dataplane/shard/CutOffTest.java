@@ -1,11 +1,8 @@
 package io.ashlar.dataplane.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.crypt.VolumeKey;
-import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
@@ -14,17 +11,13 @@ import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
-import io.ashlar.dataplane.message.ToPeer;
-import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.dataplane.net.PeerTarget;
-import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
-import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -183,10 +176,6 @@ final class CutOffTest implements ControlPlane {
         assertEquals(List.of(1L, 1L), List.of(epoch, released));
         onLoop(() -> assertEquals(List.of(), shard.knownVolumes()));
     }
-
-
-
-
 
     // ---- ControlPlane, as if its answers came at once ----
 

@@ -19,7 +19,8 @@ public final class Rejections {
     }
 
     /**
-     * Returns a request's result; empty if the metadata group's version does not know the request.
+     * Returns a request's result; empty if it is refused because of a version. A leader of release
+     * 0.3.0 does that while one of its peers has not answered.
      */
     public static <T> Optional<T> ifSupported(Supplier<T> request) {
         try {

@@ -5,7 +5,6 @@ import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ShowStatus;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.ops.cli.session.GroupProbe;
 import io.ashlar.ops.cli.session.Session;
@@ -47,8 +46,7 @@ final class StatusCommand implements Runnable {
                     metadata.serverDetails(),
                     metadata.ask(new ShowFeatureLevel(), Answer.Abilities.class).clusterVersion(),
                     BalanceSummary.ask(metadata),
-                    Rejections.ifSupported(new ReplicationGroups(metadata)::all)
-                            .flatMap(ReplicationReport.Summary::of));
+                    ReplicationReport.Summary.of(new ReplicationGroups(metadata).all()));
         }
     }
 

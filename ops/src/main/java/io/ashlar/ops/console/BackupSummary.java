@@ -4,9 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.report.ScheduledBackupsReport;
 import java.util.Comparator;
 import java.util.List;
@@ -53,10 +51,8 @@ record BackupSummary(
         return Scanned.json(summary, summary.total + (long) Scanned.ROWS_PER_LOOKUP * names.size());
     }
 
-    /** Lists the jobs of these volumes, or all jobs. A group of an older version has none. */
+    /** Lists the jobs of these volumes, or all jobs. */
     static Answer.Jobs jobs(MetadataClient metadata, List<VolumeId> volumes) {
-        Answer answer = metadata.ask(new Query.ListJobs(volumes));
-        return Rejections.ifSupported(() -> Answers.expect(answer, Answer.Jobs.class))
-                .orElse(new Answer.Jobs(List.of(), List.of(), List.of(), 0));
+        return metadata.ask(new Query.ListJobs(volumes), Answer.Jobs.class);
     }
 }

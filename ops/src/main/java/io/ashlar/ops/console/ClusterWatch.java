@@ -7,7 +7,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ProblemKind;
@@ -272,7 +271,7 @@ public final class ClusterWatch {
                                                     .withBackups(metadata)
                                                     .withHosts(view, metadata),
                                             VolumeDiagnosis.ask(metadata, view, tables),
-                                            Rejections.ifSupported(() ->
+                                            Optional.of(
                                                     SpaceQueries.volume(metadata, view.volume()))))
                             .map(detail -> Content.json(Json.line(detail)));
             case Answer.Rejected(ErrorCode code, _) when code == ErrorCode.NOT_FOUND ->

@@ -1,7 +1,7 @@
 package io.ashlar.ops.replication;
 
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -46,15 +46,15 @@ public final class FailoverWarnings {
     }
 
     List<Warning> settings(ReplicationRow row) {
-        return Rejections.ifSupported(() -> groups.settings(row.name()))
-                .filter(known -> !known.peer().equals(GroupSettings.UNKNOWN))
-                .map(known -> differences(known.own(), known.peer(), row.remote()))
-                .orElseGet(() ->
-                        List.of(
-                                warning(
-                                        row.name(),
-                                        "the settings, labels and schedules of group '%s' have not been copied, which needs release 0.3 on both clusters: check them with 'ashlar volume show'"
-                                                .formatted(row.name()))));
+        Answer.ComparedSettings known = groups.settings(row.name());
+        if (!known.peer().equals(GroupSettings.UNKNOWN)) {
+            return differences(known.own(), known.peer(), row.remote());
+        }
+        return List.of(
+                warning(
+                        row.name(),
+                        "the settings, labels and schedules of group '%s' have not been copied, which needs release 0.3 on both clusters: check them with 'ashlar volume show'"
+                                .formatted(row.name())));
     }
 
     private static List<Warning> differences(GroupSettings own, GroupSettings peer, String remote) {

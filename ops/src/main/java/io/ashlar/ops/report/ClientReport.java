@@ -48,17 +48,15 @@ public record ClientReport(
      */
     public static Function<VolumeId, Optional<List<ClientReport>>> ask(
             Function<Query, Answer> group, List<VolumeId> volumes) {
-        Optional<Answer.Clients> answer =
-                Rejections.ifSupported(() ->
-                        Rejections.expect(
-                                group.apply(new Query.ListClients(volumes)), Answer.Clients.class));
+        Answer.Clients answer =
+                Rejections.expect(
+                        group.apply(new Query.ListClients(volumes)), Answer.Clients.class);
         Map<VolumeId, List<AttachedClient>> byVolume =
-                answer.stream()
-                        .flatMap(all -> all.clients().stream())
-                        .collect(Collectors.groupingBy(AttachedClient::volume));
+                answer.clients().stream().collect(Collectors.groupingBy(AttachedClient::volume));
         return volume ->
-                answer.filter(all -> all.complete() || byVolume.containsKey(volume))
-                        .map(_ -> merge(byVolume.getOrDefault(volume, List.of())));
+                answer.complete() || byVolume.containsKey(volume)
+                        ? Optional.of(merge(byVolume.getOrDefault(volume, List.of())))
+                        : Optional.empty();
     }
 
     /** Hides the NVMe hosts' NQNs and paths. An NQN is all that a host without a key must know. */

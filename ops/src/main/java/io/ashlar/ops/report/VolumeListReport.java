@@ -5,7 +5,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.ops.explain.Conditions;
 import java.util.List;
@@ -70,10 +69,7 @@ public record VolumeListReport(List<Row> volumes, Optional<String> next) impleme
         Function<VolumeId, Optional<List<ClientReport>>> clients =
                 ClientReport.ask(metadata::ask, ids);
         Map<VolumeId, LastBackup> backups =
-                Rejections.ifSupported(
-                                () -> metadata.ask(new Query.ListJobs(ids), Answer.Jobs.class))
-                        .map(LastBackup::byVolume)
-                        .orElse(Map.of());
+                LastBackup.byVolume(metadata.ask(new Query.ListJobs(ids), Answer.Jobs.class));
         return volumes.stream()
                 .map(volume -> {
                     VolumeId id = new VolumeId(volume.id());

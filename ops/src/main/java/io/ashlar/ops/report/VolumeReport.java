@@ -8,7 +8,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
@@ -263,12 +262,10 @@ public record VolumeReport(
                         ask(metadata, new Query.ShowStatus(true), Answer.Status.class).cluster(),
                         view,
                         ask(metadata, new Query.ListServers(), Answer.Servers.class).servers(),
-                        Rejections.ifSupported(() ->
-                                        ask(
-                                                metadata,
-                                                new Query.ReadIdentity(view.volume().id()),
-                                                Answer.Identity.class))
-                                .flatMap(Answer.Identity::adopted));
+                        metadata.ask(
+                                        new Query.ReadIdentity(view.volume().id()),
+                                        Answer.Identity.class)
+                                .adopted());
         return copy(report -> report.nvme = hosts);
     }
 
@@ -290,12 +287,7 @@ public record VolumeReport(
      */
     public VolumeReport withBackups(MetadataClient metadata) {
         Query jobs = new Query.ListJobs(List.of(new VolumeId(id)));
-        Optional<Answer.Jobs> reply =
-                Rejections.ifSupported(() -> metadata.ask(jobs, Answer.Jobs.class));
-        if (reply.isEmpty()) {
-            return this;
-        }
-        Answer.Jobs answer = reply.get();
+        Answer.Jobs answer = metadata.ask(jobs, Answer.Jobs.class);
         return copy(report -> {
             report.lastBackup = LastBackup.of(answer);
             report.backupSchedules =

@@ -19,8 +19,6 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes settings and system labels through the command line and the API. */
 class VolumeSettingsTest {
@@ -45,12 +43,8 @@ class VolumeSettingsTest {
         return settings(name).differingFrom(VolumeSettings.DEFAULTS).toOptions();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRefusedChangeChangesNothing(boolean olderLeader) {
-        if (olderLeader) {
-            leader.actAsOlderLeader(Command.ChangeSettings.class);
-        }
+    @Test
+    void aRefusedChangeChangesNothing() {
         VolumeRow before = leader.volume("db").volume();
         for (String refused :
                 List.of(

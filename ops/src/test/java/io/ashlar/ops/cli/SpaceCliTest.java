@@ -221,14 +221,6 @@ class SpaceCliTest extends CommandRunner {
     }
 
     @Test
-    void releasedCommandsWorkWithAnEarlierLeader() {
-        catalog.actAsOlderLeader(Query.ShowUsage.class, Query.ShowVolumeUsage.class);
-        succeeds("volume show golden");
-        assertContains(succeeds("snapshot list"), "unknown unknown");
-        fails("upgrade the metadata peers", "df");
-    }
-
-    @Test
     void dfShowsWhatDeletedVolumesHold() {
         reportSizes();
         succeeds("settings --undelete-period 1d");

@@ -54,13 +54,6 @@ public class FaultyClient implements ClusterAccess {
         return new Rule<>(type);
     }
 
-    /** Acts as the leader of a release that lacks these requests. */
-    public final void actAsOlderLeader(Class<?>... unknown) {
-        for (Class<?> type : unknown) {
-            on(type).refuse(ErrorCode.WRONG_VERSION, "an unknown kind of request");
-        }
-    }
-
     /** What happens to some requests. It applies once it has an action, and until it ends. */
     public final class Rule<R> {
 

@@ -24,11 +24,9 @@ import io.ashlar.ops.report.Warning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Takes a server into maintenance mode before a reboot, and out of it afterwards. Each operation
@@ -38,9 +36,6 @@ public final class ServerMaintenance {
 
     /** The most volumes that a message names. */
     private static final int MAX_NAMED = 10;
-
-    /** The kind of the warning that a last path cannot be ruled out. */
-    private static final String PATHS_UNKNOWN = "host-paths-unknown";
 
     /** The longest wait for NVMe hosts. The leader stops expecting them before it is over. */
     private static final Duration RECONNECT_TIMEOUT = KnownPaths.GRACE_PERIOD.multipliedBy(2);
@@ -99,9 +94,7 @@ public final class ServerMaintenance {
                     "server '%1$s' is in maintenance mode, but cannot be stopped yet: %2$s; repeat the command, or cancel with 'ashlar server maintenance exit %1$s'"
                             .formatted(server, obstacle));
         }
-        return MaintenanceReport.of(
-                status,
-                Stream.concat(warnings.stream(), unknownPaths(status.server()).stream()).toList());
+        return MaintenanceReport.of(status, warnings);
     }
 
     /** Enters maintenance mode, and returns the warnings. The server must not be stopped yet. */
@@ -110,23 +103,6 @@ public final class ServerMaintenance {
         List<Warning> warnings = checkMetadataPeers(status().server(), check, peers);
         submit(new Command.EnterMaintenance(server, duration, check));
         return warnings;
-    }
-
-    /** An earlier version reports no paths, and its upgrade must be possible nevertheless. */
-    private Optional<Warning> unknownPaths(ServerRow row) {
-        if (row.nvme().isEmpty()) {
-            return Optional.empty();
-        }
-        String outdated =
-                paths().unchecked().stream().map(ServerId::name).collect(Collectors.joining(", "));
-        return outdated.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new Warning(
-                                PATHS_UNKNOWN,
-                                server.name(),
-                                "server '%s' may have the last path of an NVMe host, which an earlier version on %s does not report: check with 'nvme list-subsys' on the hosts before you stop it"
-                                        .formatted(server, outdated)));
     }
 
     /**

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeCondition;
@@ -163,10 +162,7 @@ record Volume(
 
     static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
         Query query = new Query.ShowContents(listed.volumes().stream().map(VolumeRow::id).toList());
-        return Rejections.ifSupported(
-                        () -> call.cluster().ask(query, Answer.Contents.class).volumes())
-                .orElse(List.of())
-                .stream()
+        return call.cluster().ask(query, Answer.Contents.class).volumes().stream()
                 .collect(
                         Collectors.toMap(
                                 VolumeContent::id,
