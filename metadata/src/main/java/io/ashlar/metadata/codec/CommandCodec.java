@@ -1,9 +1,9 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.proto.internal.CalendarMessages;
+import io.ashlar.metadata.proto.CalendarMessages;
 import io.ashlar.common.id.ServerId;
 import java.util.Optional;
-import io.ashlar.metadata.proto.internal.HostPublications;
+import io.ashlar.metadata.proto.HostPublications;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.api.Command.PublishVolume;
 import io.ashlar.metadata.api.Command.RemoveServer;

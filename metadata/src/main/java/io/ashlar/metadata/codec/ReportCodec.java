@@ -3,7 +3,7 @@ package io.ashlar.metadata.codec;
 import io.ashlar.common.id.DeviceId;
 import static java.util.stream.Collectors.toSet;
 
-import io.ashlar.metadata.proto.internal.ProblemMessages;
+import io.ashlar.metadata.proto.ProblemMessages;
 import java.util.stream.Stream;
 import io.ashlar.metadata.model.Remedy;
 import io.ashlar.common.id.MirrorId;

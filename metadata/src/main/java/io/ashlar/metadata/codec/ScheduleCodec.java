@@ -1,14 +1,14 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.proto.internal.CalendarMessages;
-import io.ashlar.metadata.proto.internal.Drills;
+import io.ashlar.metadata.proto.CalendarMessages;
+import io.ashlar.metadata.proto.Drills;
 import java.util.List;
 import com.google.protobuf.MessageLite;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.proto.internal.Selectors;
+import io.ashlar.metadata.proto.Selectors;
 import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.proto.internal.ReplicationRows;
+import io.ashlar.metadata.proto.ReplicationRows;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.BackupTask;

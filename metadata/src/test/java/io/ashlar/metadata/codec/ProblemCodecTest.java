@@ -6,7 +6,7 @@ import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;
-import io.ashlar.metadata.proto.internal.ProblemMessages;
+import io.ashlar.metadata.proto.ProblemMessages;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
