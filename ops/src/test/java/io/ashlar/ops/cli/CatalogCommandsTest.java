@@ -20,7 +20,7 @@ class CatalogCommandsTest {
 
     /** Each line has a command, a colon, and its catalog commands. */
     private static final String SUBMITTING =
-"""
+            """
             volume clone: PlanSnapshots CloneSnapshot DeleteSnapshot
             volume create: CreateVolume DeleteVolume
             volume delete: DeleteVolume
@@ -112,7 +112,7 @@ class CatalogCommandsTest {
             api: OnBehalf IfMatch RecordRequest StartOperation UpdateOperation ServePeer ReportPeriod
             csi: CreateVolume CloneSnapshot GrowVolume ConfigureVolume DeleteVolume PublishVolume UnpublishVolume PlanSnapshots DeleteSnapshot
             csi-failover: UnpublishVolume
-""";
+            """;
 
     /** These submit no catalog command, although the servers that they use or start may. */
     private static final String NOT_SUBMITTING =
