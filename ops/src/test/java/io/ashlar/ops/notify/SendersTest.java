@@ -1,5 +1,6 @@
 package io.ashlar.ops.notify;
 
+import java.util.Set;
 import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -113,6 +114,9 @@ final class SendersTest {
         assertEquals("firing", body.get("status").asString());
         assertEquals("stopped", body.get("severity").asString());
         assertEquals(NAME, body.at("/began/0/subject").asString());
+        assertEquals(
+                Set.of("kind", "subject", "message"),
+                Set.copyOf(body.at("/began/0").propertyNames()));
     }
 
     @Test
