@@ -1,7 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.Tally;
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.ABLE;
 import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.changeMembers;
@@ -241,9 +239,7 @@ class CatalogFixture {
         return importRows(exportRows(tables));
     }
 
-    /** Makes the tables those of an upgrade from release 0.3.0 that is not finalized. */
     void beforeFinalization() {
-        Tally now = tables.tally();
-        tables.putTally(new Tally(now.volumes(), now.mirrorsGone(), ClusterVersion.V0_3_0.level()));
+        Cluster.undoFinalization(tables);
     }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.model.Tally;
+import io.ashlar.metadata.model.ClusterVersion;
 import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -287,5 +289,11 @@ public final class Cluster {
         rows.forEach(row -> TableCopy.put(empty, row));
         TableCopy.complete(empty);
         return empty;
+    }
+
+    /** Makes the tables those of an upgrade from release 0.3.0 that is not finalized. */
+    static void undoFinalization(Tables tables) {
+        Tally now = tables.tally();
+        tables.putTally(new Tally(now.volumes(), now.mirrorsGone(), ClusterVersion.V0_3_0.level()));
     }
 }

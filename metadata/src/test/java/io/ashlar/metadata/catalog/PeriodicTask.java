@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
@@ -40,7 +41,8 @@ enum PeriodicTask {
     DELETED_VOLUMES(DeletedVolumeExpiry.class),
     REQUESTS(RequestExpiry.class),
     TEMPORARY_SNAPSHOTS(TemporarySnapshotExpiry.class),
-    SLOW_DEVICES(SlowDevices.class);
+    SLOW_DEVICES(SlowDevices.class),
+    UPGRADE(UpgradeFinalizer.class);
 
     private static final int MAX_WAIT_STEPS = 10;
 
@@ -76,6 +78,12 @@ enum PeriodicTask {
                             TemporarySnapshotExpiry.due(
                                     c.tables, c.millis + TemporaryHold.TIMEOUT.toMillis());
                     case SLOW_DEVICES -> c.slowDevices.due(c.tables, c.nanos);
+                    case UPGRADE -> {
+                        UpgradeFinalizer finalizer = new UpgradeFinalizer();
+                        finalizer.due(c.tables, c.group().view(), 0);
+                        yield finalizer.due(
+                                c.tables, c.group().view(), UpgradeFinalizer.DELAY.toNanos());
+                    }
                 };
         due.forEach(c.storage::checkAutomatic);
         return due;
@@ -95,6 +103,7 @@ enum PeriodicTask {
     private void giveWork(PairCluster c) {
         switch (this) {
             case SESSIONS -> c.stopped.add(server(2));
+            case UPGRADE -> Cluster.undoFinalization(c.tables);
             case REPAIRS -> {
                 c.submit(new Command.DrainServer(server(2), true));
                 c.submit(

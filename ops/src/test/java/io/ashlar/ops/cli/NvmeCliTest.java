@@ -176,7 +176,7 @@ class NvmeCliTest extends CommandRunner {
         fails("/etc/nvme/hostnqn", "volume publish db --host vm");
         fails("with --host", "volume publish db --node " + HOST);
         listen(Optional.empty());
-        fails("after all metadata peers run this version", "volume publish db --host " + HOST);
+        fails("start the servers with --nvme HOST", "volume publish db --host " + HOST);
         assertEquals(Publications.NONE, db().publications());
     }
 

@@ -12,10 +12,10 @@ import java.util.List;
 final class DebianPackage {
 
     /**
-     * The first commit that has the AOT cache and whose launcher does not exit intermittently.
-     * {@code .ci/run} reads the hash from this file.
+     * The latest release, the only one from which a running cluster is upgraded. {@code
+     * .ci/prepare} reads the hash from this file.
      */
-    private static final String EARLIER = "37169b02f2e324b5d9abe867a6c27251e91a5c51";
+    private static final String EARLIER = "856c2c2c3f781637eed30e57c402d24b9ce14f6a";
 
     private DebianPackage() {}
 

@@ -148,7 +148,7 @@ public final class VolumePublication {
         if (servers.stream().allMatch(server -> server.nvme().isEmpty())) {
             throw new StorageException(
                     ErrorCode.CONFLICT,
-                    "no server listens for NVMe: start the servers with --nvme HOST, after all metadata peers run this version");
+                    "no server listens for NVMe: start the servers with --nvme HOST");
         }
         Command command = command(hostNqn, readOnly, shared, requireAuth);
         VolumeView view =
