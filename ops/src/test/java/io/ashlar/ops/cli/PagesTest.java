@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,6 +70,9 @@ class PagesTest {
     /** Build output, and the NBD project's specification. */
     private static final Pattern FOREIGN_PAGE = Pattern.compile(".*target/.*|doc/proto\\.md");
 
+    /** The changelog's table of what a release has removed, which is in its first column. */
+    private static final Pattern REMOVED = Pattern.compile("(?ms)^### Removed$.*?(?=^#|\\z)");
+
     private final Map<Path, String> pages = new TreeMap<>();
     private final List<String> wrong = new ArrayList<>();
 
@@ -77,7 +81,14 @@ class PagesTest {
         for (Path page : files(".md")) {
             pages.put(page, Files.readString(page));
         }
+        pages.computeIfPresent(MANUAL.resolve("CHANGELOG.md"), (_, text) -> withoutRemoved(text));
         assertTrue(pages.size() > 10, pages.keySet()::toString);
+    }
+
+    private static String withoutRemoved(String changelog) {
+        return REMOVED.matcher(changelog)
+                .replaceAll(table ->
+                        Matcher.quoteReplacement(table.group().replaceAll("(?m)^\\|[^|]*", "")));
     }
 
     @Test
