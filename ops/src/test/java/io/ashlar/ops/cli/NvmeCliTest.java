@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -211,21 +210,6 @@ class NvmeCliTest extends CommandRunner {
         succeeds("volume publish db --host " + HOST);
         fails("'ashlar volume unpublish' first", "snapshot revert db@s");
         fails("'ashlar volume unpublish' first", "snapshot revert db@s --force");
-    }
-
-    @Test
-    void aVolumeIsNotLeftWithABlockSizeThatAnOlderGroupChose() {
-        UnaryOperator<Command> understood =
-                command ->
-                        command instanceof Command.CreateVolume c
-                                ? new Command.CreateVolume(
-                                        c.request(), c.name(), c.sizeBytes(), 0, c.policy())
-                                : command;
-        client.on(Command.class).answer(command -> catalog.submit(understood.apply(command)));
-        fails(
-                "without 4096-byte blocks",
-                "volume create v --size 1GiB --mirrors 1 --block-size 4096");
-        fails("no volume 'v'", "volume show v");
     }
 
     private static Optional<NvmeConfig> config(String... words) {

@@ -488,8 +488,8 @@ class ClaimsTest {
                     csi.ashlar.io/restore-from=db@x     | NOT_FOUND           | 'shop/db@x': there is no directory
                     """)
     void aClaimThatCannotBeRestoredGetsNoEmptyVolume(
-            String annotation, Status status, String phrase) {
-        assertRefused(status, phrase, claim("1", annotation, ""));
+            String annotation, Status.Code code, String phrase) {
+        assertRefused(code.toStatus(), phrase, claim("1", annotation, ""));
     }
 
     @Test
