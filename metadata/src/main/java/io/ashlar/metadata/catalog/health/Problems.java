@@ -1,6 +1,8 @@
 package io.ashlar.metadata.catalog.health;
 
-import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -81,7 +83,8 @@ public final class Problems {
     }
 
     static String utc(long millis) {
-        return Instant.ofEpochSecond(millis / 1000).toString();
+        LocalDateTime time = LocalDateTime.ofEpochSecond(millis / 1000, 0, ZoneOffset.UTC);
+        return DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time) + "Z";
     }
 
     private static Optional<Problem> maintenance(ServerRow server) {
