@@ -14,9 +14,9 @@ from .rotation import Result
 OUT = pathlib.Path("ops/target/release")
 COMMANDS = pathlib.Path(__file__).with_name("commands.sh")
 FAILURE_LINES = 40
-FORMAT_CONSTANT = r"static final int (FORMAT|VERSION|FRAME_VERSION|ABILITIES) = [0-9]+;"
-NUMBERED_CONSTANT = r"^    ([A-Z_]+\([0-9, ]+\)|public static final int [A-Z_]+ = [0-9]+;)"
-FORMAT_LISTS = ("*/Feature.java", "*/StorageFormat.java", "*/DeviceTable.java")
+FORMAT_CONSTANT = r"static final int (FORMAT|VERSION|FRAME_VERSION) = [0-9]+;"
+NUMBERED_CONSTANT = r"^    ([A-Z0-9_]+\([0-9,. \"]+\)|public static final int [A-Z_]+ = [0-9]+;)"
+FORMAT_LISTS = ("*/ClusterVersion.java", "*/StorageFormat.java", "*/DeviceTable.java")
 
 
 def git(*arguments: str) -> str:
@@ -28,7 +28,7 @@ def utc(seconds: float) -> str:
 
 
 def formats(*commit: str) -> str:
-    """Returns a hash of the format numbers, wire versions and feature levels in the sources."""
+    """Returns a hash of the format numbers, wire versions and cluster versions in the sources."""
     constants = git("grep", "-hoE", FORMAT_CONSTANT, *commit, "--", "*/src/main/*.java")
     levels = git("grep", "-hoE", NUMBERED_CONSTANT, *commit, "--", *FORMAT_LISTS)
     numbers = sorted(re.findall(r"\b\d+", f"{constants}\n{levels}"))
