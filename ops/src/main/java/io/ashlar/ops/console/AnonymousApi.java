@@ -41,6 +41,9 @@ final class AnonymousApi {
 
     private static final int MAX_CACHED = 16;
 
+/** A request may read all volumes, so only this many run at the same time. */
+private static final int MAX_RUNNING = 4;
+
     private record Result(int status, Content content) {
         static Result of(Response response) {
             byte[] body = new byte[response.body().remaining()];
@@ -51,7 +54,7 @@ final class AnonymousApi {
 
     private final Router router;
     private final Caller caller;
-    private final Semaphore running = new Semaphore(ClusterWatch.MAX_SEARCHES, true);
+    private final Semaphore running = new Semaphore(MAX_RUNNING, true);
     private final RecentQueries<Request, Result> answers =
             new RecentQueries<>(
                     MAX_CACHED,

@@ -1,5 +1,7 @@
 package io.ashlar.ops.console;
 
+import java.util.stream.Collectors;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.ops.explain.DegradedVolumes;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -44,11 +46,10 @@ public final class ClusterWatch {
 
     private static final int SHOWN_EVENTS = 50;
 
-    /** The number of volumes whose details are cached, and of cached pages of the volume list. */
+    /** The number of volumes whose details are cached. */
     private static final int MAX_CACHED = 16;
 
-    /** The number of searches that may read the volume list at the same time. */
-    static final int MAX_SEARCHES = 4;
+
 
     /** The result of one refresh, with its serialized form. */
     private record View(State state, Content shown, Optional<ClusterTables> tables) {}
@@ -84,14 +85,14 @@ public final class ClusterWatch {
     private final CachedQuery<Scanned> backups;
     private final CachedQuery<Scanned> snapshots;
     private final RecentQueries<String, Optional<Content>> details;
-    private final RecentQueries<VolumeSearch, Scanned> pages;
+
     private final RecentQueries<List<VolumeId>, Content> lastBackups;
     private final RecentQueries<Faults, DegradedVolumes> degraded;
-    private final Semaphore searches = new Semaphore(MAX_SEARCHES);
+
 
     // Each of these is written by only one query at a time.
     private volatile View last;
-    private volatile Faults faults = new Faults(0, 0, false, false, false);
+
     private volatile Set<String> waiting = Set.of();
     private volatile Content listed =
             Content.json(Json.line(new VolumeListReport(List.of(), Optional.empty())));
@@ -119,10 +120,7 @@ public final class ClusterWatch {
         this.details =
                 new RecentQueries<>(
                         MAX_CACHED, name -> new CachedQuery<>(() -> askFor(name), clock));
-        this.pages =
-                new RecentQueries<>(
-                        MAX_CACHED,
-                        search -> new CachedQuery<>(() -> search(search), Scanned::rows, clock));
+        
         this.lastBackups =
                 new RecentQueries<>(
                         MAX_CACHED, ids -> new CachedQuery<>(() -> readLastBackups(ids), clock));
@@ -154,17 +152,14 @@ public final class ClusterWatch {
         return allVolumes.get();
     }
 
-    /** The JSON of a {@link VolumePage}. */
-    Content page(VolumeSearch search) {
-        return pages.get(search).content();
-    }
+
 
     /** The JSON of a {@link BackupSummary}. */
     Content backups() {
         return backups.get().content();
     }
 
-    /** The JSON of the times of these volumes' last good backups. */
+    /** The JSON of the times of these volumes' last good backups by id, in ms since 1970. */
     Content lastBackups(List<VolumeId> volumes) {
         return lastBackups.get(volumes);
     }
@@ -180,7 +175,8 @@ public final class ClusterWatch {
     }
 
     private Content readLastBackups(List<VolumeId> volumes) {
-        return Content.json(Json.line(VolumePage.backups(metadata, volumes)));
+        return Content.json(Json.line(metadata.ask(new Query.ListJobs(volumes), Answer.Jobs.class).backups().stream()
+ .collect(Collectors.toMap(row -> row.volume().value(), BackupRow::atMillis, Math::max))));
     }
 
     private Content listAll() {
@@ -196,18 +192,7 @@ public final class ClusterWatch {
         return listed;
     }
 
-    private Scanned search(VolumeSearch search) {
-        if (!searches.tryAcquire()) {
-            throw new StorageException(
-                    ErrorCode.UNAVAILABLE, "too many searches of the volume list are running");
-        }
-        try {
-            VolumePage page = VolumePage.read(metadata, search);
-            return Scanned.json(page, page.total());
-        } finally {
-            searches.release();
-        }
-    }
+
 
     private DegradedVolumes findDegraded(Faults known) {
         return known.degraded || known.waiting
@@ -236,10 +221,7 @@ public final class ClusterWatch {
         Answer.Servers servers =
                 Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
         Faults now = Faults.of(status, servers);
-        if (!now.equals(faults)) {
-            faults = now;
-            pages.clear();
-        }
+        
         waiting = DegradedVolumes.waiting(status);
         DegradedVolumes found = degraded.get(now);
         Overview overview = Overview.of(metadata, peers, status, servers, found);

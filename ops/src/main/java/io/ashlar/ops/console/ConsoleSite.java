@@ -23,7 +23,10 @@ public final class ConsoleSite {
     /** No path can leave the site's resources, or name a class. */
     private static final Pattern FILE = Pattern.compile("/((?:[a-z]+/)*[a-z]+\\.(js|css|svg))");
 
-    private static final String HTML = "text/html; charset=utf-8";
+    /** The most volumes whose last backups one request reads. */
+static final int MAX_IDS = 200;
+
+private static final String HTML = "text/html; charset=utf-8";
 
     /**
      * The headers of every response. They allow only the page's own scripts to run, even if a
@@ -103,8 +106,7 @@ public final class ConsoleSite {
             case "/state.json" -> Optional.of(watch.state());
             case "/backups.json" -> Optional.of(watch.backups());
             case "/snapshots.json" -> Optional.of(watch.snapshots());
-            case String list when list.startsWith("/list/") ->
-                    VolumeSearch.decode(list.substring("/list/".length())).map(watch::page);
+            
             case String ids when ids.startsWith("/last-backups/") ->
                     volumeIds(ids.substring("/last-backups/".length())).map(watch::lastBackups);
             case String volume when volume.startsWith("/volume/") ->
@@ -117,7 +119,7 @@ public final class ConsoleSite {
     private static Optional<List<VolumeId>> volumeIds(String text) {
         try {
             List<VolumeId> ids =
-                    Stream.of(text.split(",", VolumePage.ROWS))
+                    Stream.of(text.split(",", MAX_IDS))
                             .map(id -> new VolumeId(Long.parseLong(id)))
                             .toList();
             return Optional.of(ids);

@@ -37,19 +37,13 @@ record SnapshotSummary(List<SnapshotsReport.Snapshot> newest, long total) {
         while (more) {
             Query query = new Query.ListSnapshots("", after, SnapshotPages.PAGE);
             List<SnapshotRow> page = metadata.ask(query, Answer.Snapshots.class).snapshots();
-            more = false;
-            for (SnapshotRow row : page) {
-                // A leader of an earlier version ignores the cursor.
-                if (after.isEmpty() || row.key().compareTo(after.get()) > 0) {
-                    after = Optional.of(row.key());
-                    more = page.size() == SnapshotPages.PAGE;
-                    total++;
-                    newest.add(row);
-                    if (newest.size() > SHOWN) {
-                        newest.pollLast();
-                    }
-                }
-            }
+            more = page.size() == SnapshotPages.PAGE;
+total += page.size();
+for (SnapshotRow row : page) {
+after = Optional.of(row.key());
+newest.add(row);
+if (newest.size() > SHOWN) { newest.pollLast(); }
+}
         }
         Map<VolumeId, String> names =
                 metadata.names(newest.stream().map(SnapshotRow::volume).toList());

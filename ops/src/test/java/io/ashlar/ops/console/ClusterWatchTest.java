@@ -35,10 +35,7 @@ class ClusterWatchTest {
         return Json.MAPPER.readTree(site.data(path).orElseThrow().bytes(false));
     }
 
-    private JsonNode list(String after, String filter) throws IOException {
-        byte[] text = (after + "\n" + filter).getBytes(UTF_8);
-        return get("/list/" + Base64.getUrlEncoder().withoutPadding().encodeToString(text));
-    }
+
 
     private void create(int count) {
         for (int i = 0; i < count; i++) {
@@ -46,53 +43,21 @@ class ClusterWatchTest {
         }
     }
 
-    @Test
-    void thePagesHaveEveryVolumeOnceWithTheLeastHealthyFirst() throws IOException {
-        create(2 * VolumePage.ROWS - 3);
-        List.of("x", "y", "z").forEach(name -> cluster.create(name, 1));
-        cluster.submit(new Command.ExpireServer(new ServerId("server-1"), 1));
 
-        JsonNode first = list("", "");
-        JsonNode second = list(first.get("next").asString(), "");
 
-        assertEquals(VolumePage.ROWS, second.get("skipped").asInt());
-        assertTrue(second.get("next").isNull());
-        List<String> names = new ArrayList<>(first.findValuesAsString("name"));
-        names.addAll(second.findValuesAsString("name"));
-        assertEquals(2 * VolumePage.ROWS, names.size());
-        assertEquals(names.size(), names.stream().distinct().count());
-        assertEquals("unavailable", first.at("/volumes/0/health").asString());
-        assertEquals("healthy", second.findValuesAsString("health").getLast());
-    }
+
+
+
 
     @Test
-    void aSearchNeedsAllItsWords() throws IOException {
-        create(30);
-        assertEquals(11, list("", " ME-2  Healthy").get("matching").asInt());
-        JsonNode none = list("", "me-2 degraded");
-        assertEquals(0, none.get("matching").asInt());
-        assertEquals(30, none.get("total").asInt());
-    }
-
-    @Test
-    void aSearchFindsLabels() throws IOException {
-        create(3);
-        cluster.submit(new Command.SetLabels("volume-1", Map.of("team", "Zürich/../?"), Set.of()));
-        assertEquals(List.of("volume-1"), list("", "team=zürich/../?").findValuesAsString("name"));
-    }
-
-    @Test
-    void theSiteHasNoCompleteListAndRefusesMalformedSearches() {
+    void theSiteHasNoCompleteListAndRefusesMalformedIds() {
         for (String path :
                 List.of(
                         "/volumes.json",
-                        "/list/",
-                        "/list/%",
-                        "/list/YQ",
+                        
                         "/last-backups/",
                         "/last-backups/db",
-                        "/last-backups/1" + ",1".repeat(VolumePage.ROWS),
-                        "/list/" + "CgoK".repeat(600))) {
+                        "/last-backups/1" + ",1".repeat(ConsoleSite.MAX_IDS))) {
             assertEquals(Optional.empty(), site.data(path), path);
         }
     }
@@ -108,24 +73,20 @@ class ClusterWatchTest {
     void aLargeClusterIsListedLessOftenButAtOnceAfterAFault() throws IOException {
         create(2 * CachedQuery.ROWS_PER_SECOND);
         get("/state.json");
-        list("", "");
-        long once = cluster.asked(Query.ListVolumes.class);
-        now.addAndGet(CachedQuery.FRESH_NANOS);
-        list("", "");
-        assertEquals(once, cluster.asked(Query.ListVolumes.class));
+        
 
         cluster.submit(new Command.ExpireServer(new ServerId("server-1"), 1));
         JsonNode state = get("/state.json").get("cluster");
         assertEquals(2 * CachedQuery.ROWS_PER_SECOND, state.at("/unhealthy/degraded").asInt());
-        assertEquals("degraded", list("", "").at("/volumes/0/health").asString());
+        
 
         long afterFault = cluster.asked(Query.ListVolumes.class);
         now.addAndGet(CachedQuery.FRESH_NANOS);
         get("/state.json");
         assertEquals(afterFault, cluster.asked(Query.ListVolumes.class));
         now.addAndGet(CachedQuery.FRESH_NANOS);
-        list("", "");
-        assertEquals(afterFault + once, cluster.asked(Query.ListVolumes.class));
+        get("/state.json");
+assertEquals(2 * afterFault, cluster.asked(Query.ListVolumes.class));
     }
 
     @Test
@@ -166,7 +127,7 @@ class ClusterWatchTest {
                 new BackupRow(snapshot.volume(), snapshot.id(), 1, "/backups", "monday", List.of());
         cluster.submit(new Command.RecordBackup(backup, 0, 0));
 
-        String ids = String.join(",", list("", "").findValuesAsString("id"));
+        String ids = cluster.volume("volume-0").volume().id().value() + "," + snapshot.volume().value();
 
         assertEquals(
                 "{\"" + snapshot.volume().value() + "\":1}",

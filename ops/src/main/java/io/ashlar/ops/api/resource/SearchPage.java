@@ -7,15 +7,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Collects one page of a search from items in any order, and holds only that page. */
-public final class SearchPage<T> {
+final class SearchPage<T> {
 
     private final List<String> words;
     private final String after;
     private final int limit;
     private final TreeMap<String, T> first = new TreeMap<>();
-    private long total;
-    private long matching;
-    private long skipped;
+private boolean more;
+
+
+
 
     /**
      * Starts a search.
@@ -23,48 +24,34 @@ public final class SearchPage<T> {
      * @param search words that must all occur in an item's text, in any letter case
      * @param after the sort key after which the page starts; empty for the first page
      */
-    public SearchPage(String search, String after, int limit) {
+    SearchPage(String search, String after, int limit) {
         this.words =
                 Stream.of(search.toLowerCase(Locale.ROOT).split("\\s+", -1)).distinct().toList();
         this.after = after;
         this.limit = limit;
     }
 
-    public void add(String sortKey, String text, T item) {
-        total++;
-        if (!words.stream().allMatch(text.toLowerCase(Locale.ROOT)::contains)) {
-            return;
-        }
-        matching++;
-        if (sortKey.compareTo(after) <= 0) {
-            skipped++;
-            return;
-        }
-        first.put(sortKey, item);
+    void add(String sortKey, String text, T item) {
+        if (sortKey.compareTo(after) <= 0 || !words.stream().allMatch(text.toLowerCase(Locale.ROOT)::contains)) { return; }
+first.put(sortKey, item);
         if (first.size() > limit) {
             first.pollLastEntry();
+more = true;
         }
     }
 
-    public List<T> items() {
+    List<T> items() {
         return List.copyOf(first.values());
     }
 
     /** The key after which the next page starts, unless this is the last. */
-    public Optional<String> next() {
-        return matching - skipped > limit ? Optional.of(first.lastKey()) : Optional.empty();
+    Optional<String> next() {
+        return more ? Optional.of(first.lastKey()) : Optional.empty();
     }
 
-    public long total() {
-        return total;
-    }
 
-    public long matching() {
-        return matching;
-    }
 
-    /** The number of matching items on earlier pages. */
-    public long skipped() {
-        return skipped;
-    }
+
+
+
 }
