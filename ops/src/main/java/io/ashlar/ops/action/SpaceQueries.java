@@ -15,47 +15,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Gatherers;
 
-/** Asks the leader for the space of the cluster and of volumes. */
+/** Asks the leader for the space of any number of volumes. */
 public final class SpaceQueries {
 
     private SpaceQueries() {}
 
-    /** Returns the totals and a page of the largest volumes. */
-    public static SpaceReport page(MetadataClient metadata, Query.ShowUsage query) {
-        return SpaceReport.of(metadata.ask(query, Answer.SpaceUsage.class));
-    }
 
-    /** Returns the space of a volume and its snapshots. */
-    public static VolumeSpaceReport volume(MetadataClient metadata, VolumeRow volume) {
-        return metadata
-                .ask(new Query.ShowVolumeUsage(List.of(volume.id())), Answer.VolumeUsages.class)
-                .volumes()
-                .stream()
-                .findFirst()
-                .map(VolumeSpaceReport::of)
-                .orElseThrow(() ->
-                        new StorageException(
-                                ErrorCode.NOT_FOUND, "no volume '" + volume.name() + "'"));
-    }
 
-    /** Adds a volume's space to a report on it. */
-    public static Report appendTo(Report report, MetadataClient metadata, VolumeId volume) {
-        return new VolumeSpaceReport.Appended(
-                report,
-                volumes(metadata, List.of(volume)).stream().findFirst().map(VolumeSpaceReport::of));
-    }
 
-    /** Returns the space of those volumes that exist. */
-    public static List<VolumeUsage> volumes(MetadataClient metadata, List<VolumeId> volumes) {
-        List<VolumeUsage> all = new ArrayList<>();
-        for (List<VolumeId> batch :
-                volumes.stream()
-                        .gather(Gatherers.windowFixed(Query.ShowVolumeUsage.MAX_VOLUMES))
-                        .toList()) {
-            all.addAll(
-                    metadata.ask(new Query.ShowVolumeUsage(batch), Answer.VolumeUsages.class)
-                            .volumes());
-        }
-        return all;
-    }
+
+
+
+/** Returns the space of those volumes that exist. */
+public static List<VolumeUsage> volumes(MetadataClient metadata, List<VolumeId> volumes) {
+    return volumes.stream().gather(Gatherers.windowFixed(Query.ShowVolumeUsage.MAX_VOLUMES))
+        .map(batch -> metadata.ask(new Query.ShowVolumeUsage(batch), Answer.VolumeUsages.class)).flatMap(answer -> answer.volumes().stream()).toList();
+}
+
+
+
+
 }

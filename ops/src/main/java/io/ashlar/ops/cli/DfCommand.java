@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.report.SpaceReport;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.server.PoolCapacity;
@@ -66,7 +67,7 @@ final class DfCommand implements Runnable {
         session.print(
                 mirrors.isPresent()
                         ? PoolCapacity.ask(session, prefix, mirrors.get(), deviceClass)
-                        : SpaceQueries.page(
+                        : SpaceReport.ask(
                                 session, new Query.ShowUsage(prefix, deviceClass, after, limit)));
     }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.report.VolumeDetailsReport;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.WrappedKey;
@@ -74,9 +76,8 @@ import io.ashlar.ops.report.RekeyReport;
 import io.ashlar.ops.report.RenameReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.SourceStartReport;
-import io.ashlar.ops.report.VolumeListReport;
+import io.ashlar.ops.report.VolumesReport;
 import io.ashlar.ops.report.VolumeReport;
-import io.ashlar.ops.report.VolumeSettingsReport;
 import io.ashlar.ops.report.VolumesReport;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -276,7 +277,7 @@ final class VolumeCommands {
         } else if (watch) {
             session.print(
                     watch,
-                    () -> VolumeListReport.ask(session, pages.apply(session).all(true, wanted)));
+                    () -> VolumesReport.ask(session, pages.apply(session).all(true, wanted)));
         } else {
             stream(session, pages.apply(session), wanted);
         }
@@ -290,7 +291,7 @@ final class VolumeCommands {
                         wanted,
                         page ->
                                 session.showPart(
-                                        json.page(VolumeListReport.ask(metadata, page).volumes())));
+                                        json.page(VolumesReport.ask(metadata, page).volumes())));
         return session.show(json.end(Optional.of(next).filter(name -> !name.isEmpty())));
     }
 
@@ -301,7 +302,7 @@ final class VolumeCommands {
                 true,
                 wanted,
                 page -> {
-                    String lines = listing.text(VolumeListReport.ask(metadata, page));
+                    String lines = listing.text(VolumesReport.ask(metadata, page));
                     return lines.isEmpty() || session.show(lines);
                 });
     }
@@ -318,58 +319,12 @@ final class VolumeCommands {
                                     "Also finds a deleted volume that is kept for the undelete period, its snapshots or their clones.")
                     boolean deleted) {
 
-        VolumeView view = new VolumeRename(session).show(name, deleted);
-        VolumeReport report =
-                VolumeReport.of(view, NbdUris.ask(session))
-                        .withBackups(session)
-                        .withHosts(view, session);
-        List<HostPaths> paths = Conditions.ofHosts(session, view);
-        Report withPaths =
-                new HostPathsReport.Appended(
-                        view.volume()
-                                .parent()
-                                .flatMap(origin -> name(session, origin))
-                                .map(report::ofClone)
-                                .orElse(report),
-                        report.nvme().stream()
-                                .map(host -> HostPathsReport.of(host, paths))
-                                .toList());
-        Report withSpace =
-                SpaceQueries.appendTo(
-                        HostPublicationReport.appendTo(
-                                DrillsReport.ofVolume(session, view.volume(), withPaths),
-                                report.nvme(),
-                                view),
-                        session,
-                        view.volume().id());
-        VolumeId id = view.volume().id();
-        session.print(
-                new VolumeSettingsReport(
-                        new ClientReport.Appended(
-                                withSpace, ClientReport.ask(session::ask, List.of(id)).apply(id)),
-                        VolumeSettings.DEFAULTS
-                                .in(VolumeSetting.Storage.TABLE)
-                                .with(
-                                        VolumeSettings.parse(
-                                                session.storedSettings(view.volume().id()))),
-                        view.volume().recoverable()));
+        session.print(VolumeDetailsReport.ask(session, new VolumeRename(session).show(name, deleted)));
     }
 
-    private static Optional<String> name(MetadataClient metadata, Origin origin) {
-        // A token does not see a parent outside its prefix.
-        return metadata.findView(new ReadVolume(origin.volume()))
-                .map(parent -> name(parent, origin));
-    }
 
-    private static String name(VolumeView view, Origin origin) {
-        return view.volume().name()
-                + "@"
-                + view.snapshots().stream()
-                        .filter(snapshot -> snapshot.id().equals(origin.snapshot()))
-                        .map(SnapshotRow::name)
-                        .findFirst()
-                        .orElseGet(origin.snapshot()::toString);
-    }
+
+
 
     @Command(
             name = "etag",
@@ -448,8 +403,9 @@ final class VolumeCommands {
 
         // Read first, so that a failure of this query is not taken for a failed rename.
         VolumeRename rename = new VolumeRename(condition.on(session, name));
-        VolumeReport before = VolumeReport.of(rename.show(name, false)).withBackups(session);
-        session.print(RenameReport.of(before, rename.run(name, newName, force).volume()));
+        VolumeRow before = rename.show(name, false).volume();
+Answer.Jobs backups = session.ask(new Query.ListJobs(List.of(before.id())), Answer.Jobs.class);
+session.print(RenameReport.of(before, backups, rename.run(name, newName, force).volume()));
     }
 
     @Command(

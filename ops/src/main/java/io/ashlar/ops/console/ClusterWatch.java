@@ -27,7 +27,7 @@ import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.ServersReport;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TopReport;
-import io.ashlar.ops.report.VolumeListReport;
+import io.ashlar.ops.report.VolumesReport;
 import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumeSpaceReport;
 import java.util.List;
@@ -95,7 +95,7 @@ public final class ClusterWatch {
 
     private volatile Set<String> waiting = Set.of();
     private volatile Content listed =
-            Content.json(Json.line(new VolumeListReport(List.of(), Optional.empty())));
+            Content.json(Json.line(new VolumesReport(List.of(), Optional.empty())));
 
     /**
      * Creates the watch without sending a query.
@@ -146,7 +146,7 @@ public final class ClusterWatch {
     }
 
     /**
-     * The JSON of a {@link VolumeListReport} with all volumes. Its memory grows with their number.
+     * The JSON of a {@link VolumesReport} with all volumes. Its memory grows with their number.
      */
     Content volumes() {
         return allVolumes.get();
@@ -184,7 +184,7 @@ public final class ClusterWatch {
             listed =
                     Content.json(
                             Json.line(
-                                    VolumeListReport.ask(
+                                    VolumesReport.ask(
                                             metadata, Answers.volumePages(metadata).all(true))));
         } catch (StorageException _) {
             // The previous list stays, and the state reports the failure.
@@ -249,12 +249,9 @@ public final class ClusterWatch {
                             .tables
                             .map(tables ->
                                     new Detail(
-                                            VolumeReport.of(view, NbdUris.ask(metadata))
-                                                    .withBackups(metadata)
-                                                    .withHosts(view, metadata),
+                                            VolumeReport.ask(metadata, view),
                                             VolumeDiagnosis.ask(metadata, view, tables),
-                                            Optional.of(
-                                                    SpaceQueries.volume(metadata, view.volume()))))
+                                            VolumeSpaceReport.ask(metadata, view.volume().id())))
                             .map(detail -> Content.json(Json.line(detail)));
             case Answer.Rejected(ErrorCode code, _) when code == ErrorCode.NOT_FOUND ->
                     Optional.empty();

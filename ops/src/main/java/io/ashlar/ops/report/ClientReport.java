@@ -1,5 +1,6 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.api.MetadataClient;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.common.id.VolumeId;
@@ -22,41 +23,22 @@ public record ClientReport(
         @JsonPropertyDescription("`nbd` or `nvme`.") String protocol,
         @JsonPropertyDescription("The servers to which it is connected.") List<String> servers) {
 
-    /** Another report on a volume, with its clients if they are known. */
-    public record Appended(@JsonUnwrapped Report report, Optional<List<ClientReport>> clients)
-            implements Report {
 
-        @Override
-        public String text() {
-            if (clients.orElse(List.of()).isEmpty()) {
-                return report.text();
-            }
-            TextTable table = new TextTable("CLIENT", "PROTOCOL", "THROUGH");
-            clients.orElseThrow()
-                    .forEach(one ->
-                            table.row(one.client, one.protocol, String.join(", ", one.servers)));
-            return report.text() + "\n\nattached clients\n" + table;
-        }
-    }
 
     /**
-     * Asks the leader for the clients of some volumes. {@code group} may return or throw a
-     * rejection.
+     * Asks the leader for the clients of some volumes. 
      *
      * @return the clients of each volume; empty if it has none that is known, and some server has
      *     not reported
      */
     public static Function<VolumeId, Optional<List<ClientReport>>> ask(
-            Function<Query, Answer> group, List<VolumeId> volumes) {
-        Answer.Clients answer =
-                Rejections.expect(
-                        group.apply(new Query.ListClients(volumes)), Answer.Clients.class);
+            MetadataClient metadata, List<VolumeId> volumes) {
+        Answer.Clients answer = metadata.ask(new Query.ListClients(volumes), Answer.Clients.class);
         Map<VolumeId, List<AttachedClient>> byVolume =
-                answer.clients().stream().collect(Collectors.groupingBy(AttachedClient::volume));
+                answer.clients().stream()
+                        .collect(Collectors.groupingBy(AttachedClient::volume));
         return volume ->
-                answer.complete() || byVolume.containsKey(volume)
-                        ? Optional.of(merge(byVolume.getOrDefault(volume, List.of())))
-                        : Optional.empty();
+                answer.complete() || byVolume.containsKey(volume) ? Optional.of(merge(byVolume.getOrDefault(volume, List.of()))) : Optional.empty();
     }
 
     /** Hides the NVMe hosts' NQNs and paths. An NQN is all that a host without a key must know. */

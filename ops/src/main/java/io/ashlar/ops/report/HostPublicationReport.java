@@ -18,33 +18,11 @@ import java.util.stream.Collectors;
 public record HostPublicationReport(@JsonUnwrapped NvmeReport target, boolean requireAuth)
         implements Report {
 
-    /** A publication whose host must authenticate. */
-    public record Required(String name, String host) {}
 
-    /**
-     * A report on a volume, with the publications that require authentication as one more field.
-     */
-    public record Appended(@JsonUnwrapped Report report, List<Required> authRequired)
-            implements Report {
-        @Override
-        public String text() {
-            String lines =
-                    authRequired.stream()
-                            .map(one -> "\n" + one.host + " must authenticate for " + one.name)
-                            .collect(Collectors.joining());
-            return report.text() + (lines.isEmpty() ? "" : "\n" + lines);
-        }
-    }
 
-    /** Adds those of a volume's publications to a report that require authentication. */
-    public static Report appendTo(Report report, List<NvmeReport> targets, VolumeView view) {
-        return new Appended(
-                report,
-                targets.stream()
-                        .filter(target -> of(target, view).requireAuth)
-                        .map(target -> new Required(target.name(), target.host()))
-                        .toList());
-    }
+
+
+
 
     /** Describes a publication of this volume or of one of its snapshots. */
     public static HostPublicationReport of(NvmeReport target, VolumeView view) {

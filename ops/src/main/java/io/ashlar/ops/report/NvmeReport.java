@@ -1,5 +1,8 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.PublicationNqn;
@@ -50,7 +53,16 @@ public record NvmeReport(
         return of(cluster, view, servers, Optional.empty());
     }
 
-    /** Describes the publications of a volume that may have adopted an identity. */
+    /** Describes all publications of a volume and its snapshots to NVMe hosts. */
+public static List<NvmeReport> ask(MetadataClient metadata, VolumeView view) {
+    if (view.volume().publications().hosts().isEmpty() && view.snapshots().stream().allMatch(row -> row.publications().rows().isEmpty())) {
+        return List.of();
+    }
+    return of(metadata.clusterId(), view, metadata.ask(new Query.ListServers(), Answer.Servers.class).servers(),
+        metadata.ask(new Query.ReadIdentity(view.volume().id()), Answer.Identity.class).adopted());
+}
+
+/** Describes the publications of a volume that may have adopted an identity. */
     public static List<NvmeReport> of(
             ClusterId cluster,
             VolumeView view,

@@ -1,5 +1,6 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ public record RenameReport(
         implements Report {
 
     /** Builds the report from the volume as it was, with its backups, and from its new row. */
-    public static RenameReport of(VolumeReport before, VolumeRow volume) {
+    public static RenameReport of(VolumeRow before, Answer.Jobs backups, VolumeRow volume) {
         String oldName = before.name();
         String name = volume.name();
         List<Warning> problems = new ArrayList<>();
@@ -33,7 +34,7 @@ public record RenameReport(
                                             name)));
         }
         if (!oldName.equals(name)
-                && (before.lastBackup().isPresent() || !before.backupSchedules().isEmpty())) {
+                && (!backups.backups().isEmpty() || !backups.jobs().isEmpty())) {
             problems.add(
                     new Warning(
                             "backups",

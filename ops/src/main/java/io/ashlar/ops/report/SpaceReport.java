@@ -1,5 +1,7 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
@@ -178,8 +180,9 @@ public record SpaceReport(
         }
     }
 
-    /** Builds the report from the leader's answer. */
-    public static SpaceReport of(Answer.SpaceUsage answer) {
+    /** Asks the leader for the totals and a page of the largest volumes. */
+public static SpaceReport ask(MetadataClient metadata, Query.ShowUsage query) {
+Answer.SpaceUsage answer = metadata.ask(query, Answer.SpaceUsage.class);
         return new SpaceReport(
                 answer.classes().stream().map(ClassSpace::of).toList(),
                 answer.prefixes().stream().map(PrefixSpace::of).toList(),

@@ -1,5 +1,7 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
@@ -81,48 +83,7 @@ public record VolumeReport(
         List<String> formerNames)
         implements Report {
 
-    /** Creates a report without backup information or placement rules. */
-    public VolumeReport(
-            String name,
-            long id,
-            long size,
-            long extentSize,
-            int minInSync,
-            Optional<String> coordinator,
-            long epoch,
-            List<String> uris,
-            List<Extent> extents,
-            List<Mirror> mirrors,
-            List<SnapshotsReport.Snapshot> snapshots,
-            Optional<Limits> limits,
-            Optional<String> origin,
-            Optional<String> masterKey) {
-        this(
-                name,
-                id,
-                size,
-                extentSize,
-                minInSync,
-                coordinator,
-                epoch,
-                uris,
-                extents,
-                mirrors,
-                snapshots,
-                limits,
-                origin,
-                masterKey,
-                Optional.empty(),
-                List.of(),
-                Optional.empty(),
-                false,
-                1,
-                List.of(),
-                VolumeRow.DEFAULT_BLOCK_BYTES,
-                List.of(),
-                Map.of(),
-                List.of());
-    }
+
 
     /** A node that may use the volume, and the NBD export name that it attaches. */
     public record Publication(String node, String export, boolean readOnly) {}
@@ -217,7 +178,32 @@ public record VolumeReport(
 
     /** Like {@link #of(VolumeView)}, with the URIs that the servers accept. */
     public static VolumeReport of(VolumeView view, NbdUris uris) {
-        VolumeRow volume = view.volume();
+    return of(view, uris, Optional.empty(), new Answer.Jobs(List.of(), List.of(), List.of(), 0), List.of());
+}
+
+/** Also asks for the volume's parent, its backups and its NVMe hosts. */
+public static VolumeReport ask(MetadataClient metadata, VolumeView view) {
+    return of(view, NbdUris.ask(metadata), view.volume().parent().flatMap(origin -> parent(metadata, origin)),
+        metadata.ask(new Query.ListJobs(List.of(view.volume().id())), Answer.Jobs.class), NvmeReport.ask(metadata, view));
+}
+
+/** A token does not see a parent outside its prefix. */
+private static Optional<String> parent(MetadataClient metadata, Origin origin) {
+    return metadata.findView(new Query.ReadVolume(origin.volume())).map(parent -> name(parent, origin));
+}
+
+    private static String name(VolumeView view, Origin origin) {
+        return view.volume().name()
+                + "@"
+                + view.snapshots().stream()
+                        .filter(snapshot -> snapshot.id().equals(origin.snapshot()))
+                        .map(SnapshotRow::name)
+                        .findFirst()
+                        .orElseGet(origin.snapshot()::toString);
+    }
+
+private static VolumeReport of(VolumeView view, NbdUris uris, Optional<String> origin, Answer.Jobs backups, List<NvmeReport> hosts) {
+VolumeRow volume = view.volume();
         return new VolumeReport(
                 volume.name(),
                 volume.id().value(),
@@ -230,11 +216,8 @@ public record VolumeReport(
                 view.extents().stream().map(VolumeReport::extent).toList(),
                 mirrors(view),
                 SnapshotsReport.of(view, Instant.now()).snapshots(),
-                Limits.of(volume.policy().limits()),
-                Optional.empty(),
-                volume.policy().key().map(key -> key.master().name()),
-                Optional.empty(),
-                List.of(),
+                Limits.of(volume.policy().limits()), origin,
+                volume.policy().key().map(key -> key.master().name()), LastBackup.of(backups), backups.jobs().stream().map(job -> new BackupSchedule(job.task().store(), job.recurrence().every().toString(), job.state().failure())).toList(),
                 volume.policy().deviceClass().map(DeviceClass::name),
                 volume.policy().strictZones(),
                 volume.policy().minCopies(),
@@ -245,106 +228,22 @@ public record VolumeReport(
                                         new PublishedName(volume.name(), row.number()).toString(),
                                         row.readOnly()))
                         .toList(),
-                volume.blockBytes(),
-                List.of(),
+                volume.blockBytes(), hosts,
                 volume.labels(),
                 volume.formerNames());
     }
 
-    /** A copy that says how NVMe hosts attach the volume and its snapshots. */
-    public VolumeReport withHosts(VolumeView view, MetadataClient metadata) {
-        if (view.volume().publications().hosts().isEmpty()
-                && view.snapshots().stream().allMatch(row -> row.publications().rows().isEmpty())) {
-            return this;
-        }
-        List<NvmeReport> hosts =
-                NvmeReport.of(
-                        ask(metadata, new Query.ShowStatus(true), Answer.Status.class).cluster(),
-                        view,
-                        ask(metadata, new Query.ListServers(), Answer.Servers.class).servers(),
-                        metadata.ask(
-                                        new Query.ReadIdentity(view.volume().id()),
-                                        Answer.Identity.class)
-                                .adopted());
-        return copy(report -> report.nvme = hosts);
-    }
 
-    private static <A extends Answer> A ask(
-            MetadataClient metadata, Query query, Class<A> expected) {
-        return metadata.ask(query, expected);
-    }
 
-    /** A copy that names the clone's parent snapshot. */
-    public VolumeReport ofClone(String snapshot) {
-        return copy(report -> report.origin = Optional.of(snapshot));
-    }
 
-    /**
-     * A copy with the volume's backups; unchanged if the group runs a version that records none.
-     *
-     * @throws StorageException if the query fails for another reason, since a report without
-     *     backups would claim that there are none
-     */
-    public VolumeReport withBackups(MetadataClient metadata) {
-        Query jobs = new Query.ListJobs(List.of(new VolumeId(id)));
-        Answer.Jobs answer = metadata.ask(jobs, Answer.Jobs.class);
-        return copy(report -> {
-            report.lastBackup = LastBackup.of(answer);
-            report.backupSchedules =
-                    answer.jobs().stream()
-                            .map(job ->
-                                    new BackupSchedule(
-                                            job.task().store(),
-                                            job.recurrence().every().toString(),
-                                            job.state().failure()))
-                            .toList();
-        });
-    }
 
-    private VolumeReport copy(Consumer<Draft> change) {
-        Draft report = new Draft(this);
-        change.accept(report);
-        return new VolumeReport(
-                name,
-                id,
-                size,
-                extentSize,
-                minInSync,
-                coordinator,
-                epoch,
-                uris,
-                extents,
-                mirrors,
-                snapshots,
-                limits,
-                report.origin,
-                masterKey,
-                report.lastBackup,
-                report.backupSchedules,
-                deviceClass,
-                strictZones,
-                minCopies,
-                publications,
-                blockSize,
-                report.nvme,
-                labels,
-                formerNames);
-    }
 
-    /** The components that a copy can change. */
-    private static final class Draft {
-        Optional<String> origin;
-        Optional<LastBackup> lastBackup;
-        List<BackupSchedule> backupSchedules;
-        List<NvmeReport> nvme;
 
-        Draft(VolumeReport report) {
-            origin = report.origin;
-            lastBackup = report.lastBackup;
-            backupSchedules = report.backupSchedules;
-            nvme = report.nvme;
-        }
-    }
+
+
+
+
+
 
     private static List<String> uris(VolumeView view, NbdUris uris) {
         return view.servers().values().stream()

@@ -1,5 +1,9 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Query;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.metadata.model.VolumeUsage;
 import java.util.List;
@@ -9,25 +13,16 @@ import java.util.Optional;
 public record VolumeSpaceReport(
         SpaceReport.SpaceUser volume, List<SpaceReport.SnapshotSpace> snapshots) implements Report {
 
-    /**
-     * Another report on the volume, with the space as one more field.
-     *
-     * @param space empty if the leader runs an earlier version
-     */
-    public record Appended(@JsonUnwrapped Report report, Optional<VolumeSpaceReport> space)
-            implements Report {
-        @Override
-        public String text() {
-            return report.text() + space.map(known -> "\n\nspace\n" + known.text()).orElse("");
-        }
-    }
 
-    /** Converts the leader's figures. */
-    public static VolumeSpaceReport of(VolumeUsage usage) {
-        return new VolumeSpaceReport(
-                SpaceReport.SpaceUser.of(usage),
-                usage.snapshots().stream().map(SpaceReport.SnapshotSpace::of).toList());
-    }
+
+/** Asks the leader for the space of a volume, if it exists. */
+public static Optional<VolumeSpaceReport> ask(MetadataClient metadata, VolumeId volume) {
+    return metadata.ask(new Query.ShowVolumeUsage(List.of(volume)), Answer.VolumeUsages.class).volumes().stream().findFirst().map(VolumeSpaceReport::of);
+}
+
+private static VolumeSpaceReport of(VolumeUsage usage) {
+    return new VolumeSpaceReport(SpaceReport.SpaceUser.of(usage), usage.snapshots().stream().map(SpaceReport.SnapshotSpace::of).toList());
+}
 
     @Override
     public String text() {

@@ -1,5 +1,10 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.MetadataClient;
+import java.util.function.Function;
+import io.ashlar.ops.explain.Conditions;
+import io.ashlar.common.id.VolumeId;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
@@ -29,10 +34,11 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
      * @param mirrors the configured number of mirrors per extent
      * @param coordinator the server that holds the lease, if any
      * @param health "healthy"; "degraded" if an extent has too few usable mirrors; "unavailable" if
-     *     clients cannot be served; "unknown" if the metadata group runs an older version
+     *     clients cannot be served
      * @param mirrorsInSync the number of in-sync mirrors of the worst extent
      * @param mirrorsReachable the number of reachable in-sync mirrors of the worst extent
      * @param formerNames the earlier names under which NBD clients still reach it
+     * @param rewrite describes its revert, restore or import, if one has not ended
      */
     public record Volume(
             String name,
@@ -46,102 +52,71 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
             Optional<Integer> mirrorsInSync,
             Optional<Integer> mirrorsReachable,
             Map<String, String> labels,
-            List<String> formerNames) {
+            List<String> formerNames, Optional<String> rewrite, ConditionReport condition, Optional<List<ClientReport>> clients, Optional<LastBackup> lastBackup) {
 
-        /** Describes the volume's revert, restore or import, if one has not ended. */
-        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
-        public Optional<String> rewrite() {
-            return Optional.ofNullable(labels.get(RewriteRow.LABEL));
-        }
 
-        /** Returns a copy with the state and the counts of a condition. */
-        Volume with(VolumeCondition condition) {
-            return new Volume(
-                    name,
-                    id,
-                    size,
-                    extents,
-                    mirrors,
-                    coordinator,
-                    epoch,
-                    word(condition.counts().state(mirrors)),
-                    Optional.of(condition.inSync()),
-                    Optional.of(condition.reachable()),
-                    labels,
-                    formerNames);
-        }
 
-        String healthText(Optional<Integer> usable) {
-            String mirrorState =
-                    health.equals("degraded")
-                            ? "degraded "
-                                    + usable.or(() -> mirrorsReachable).orElse(0)
-                                    + "/"
-                                    + mirrors
-                            : health;
-            if (rewrite().isEmpty()) {
-                return mirrorState;
+
+
+/** Adds to the state of the mirrors what it does not show. */
+private String healthText() { return stateText() + condition.source().map(copy -> " (" + copy + ")").orElse(""); }
+
+        private String stateText() {
+            String state = mirrorText();
+            if (rewrite.isPresent()
+                    || health.equals("unavailable")
+                    || condition.causes().isEmpty()) {
+                return state;
             }
-            return health.equals("healthy") ? "rewriting" : mirrorState + ", rewriting";
+            String note;
+            if (List.of("replica", "no-primary").contains(condition.causes().getFirst())) {
+                note = condition.causes().getFirst().replace('-', ' ');
+            } else if (condition.causes().getFirst().equals("parent-damaged")) {
+                note = "parent damaged";
+            } else if (!condition.readable().equals("yes")) {
+                note = condition.readable().equals("no") ? "read errors" : "I/O unknown";
+            } else if (condition.writable().equals("no")) {
+                note = condition.causes().contains("device-full") ? "no space" : "writes wait";
+            } else {
+                return state;
+            }
+            return state.equals("healthy") ? note : state + ", " + note;
         }
 
-        /** Creates a volume without labels or former names. */
-        public Volume(
-                String name,
-                long id,
-                long size,
-                int extents,
-                int mirrors,
-                Optional<String> coordinator,
-                long epoch,
-                String health,
-                Optional<Integer> mirrorsInSync,
-                Optional<Integer> mirrorsReachable) {
-            this(
-                    name,
-                    id,
-                    size,
-                    extents,
-                    mirrors,
-                    coordinator,
-                    epoch,
-                    health,
-                    mirrorsInSync,
-                    mirrorsReachable,
-                    Map.of(),
-                    List.of());
-        }
+private String mirrorText() {
+    String state = health.equals("degraded") ? "degraded " + condition.usableMirrors().or(() -> mirrorsReachable).orElse(0) + "/" + mirrors : health;
+    if (rewrite.isEmpty()) { return state; }
+    return health.equals("healthy") ? "rewriting" : state + ", rewriting";
+}
+
+
     }
 
-    /** Builds the report from the metadata group's answer. */
-    public static VolumesReport of(Answer.Volumes answer) {
-        List<Volume> volumes = new ArrayList<>();
-        for (int i = 0; i < answer.volumes().size(); i++) {
-            volumes.add(volume(answer.volumes().get(i), answer.healthOf(i)));
-        }
-        return new VolumesReport(
-                List.copyOf(volumes), Optional.of(answer.next()).filter(name -> !name.isEmpty()));
+/** Builds the report for listed volumes, and asks for their conditions, clients and backups. */
+public static VolumesReport ask(MetadataClient metadata, Answer.Volumes listed) {
+    Optional<String> next = Optional.of(listed.next()).filter(name -> !name.isEmpty());
+    List<VolumeId> ids = listed.volumes().stream().map(VolumeRow::id).toList();
+    if (ids.isEmpty()) { return new VolumesReport(List.of(), next); }
+    Map<VolumeId, VolumeCondition> conditions = Conditions.of(metadata, ids);
+    Function<VolumeId, Optional<List<ClientReport>>> clients = ClientReport.ask(metadata, ids);
+    Map<VolumeId, LastBackup> backups = LastBackup.byVolume(metadata.ask(new Query.ListJobs(ids), Answer.Jobs.class));
+    List<Volume> volumes = new ArrayList<>();
+    for (VolumeRow row : listed.volumes()) {
+        Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(row.id()));
+        Optional<VolumeHealth> health = condition.map(VolumeCondition::counts).or(() -> listed.healthOf(volumes.size()));
+        int mirrors = row.policy().mirrors();
+        volumes.add(new Volume(row.name(), row.id().value(), row.sizeBytes(), row.extents().size(), mirrors,
+            row.lease().holder().map(Holder::server).map(Object::toString), row.lease().epoch(),
+            health.map(known -> known.state(mirrors).name().toLowerCase(Locale.ROOT)).orElse("unknown"),
+            health.map(VolumeHealth::inSync), health.map(VolumeHealth::reachable), row.labels(), row.formerNames(),
+            Optional.ofNullable(row.labels().get(RewriteRow.LABEL)), ConditionReport.of(condition), clients.apply(row.id()), Optional.ofNullable(backups.get(row.id()))));
     }
+    return new VolumesReport(volumes, next);
+}
 
-    private static String word(VolumeState state) {
-        return state.name().toLowerCase(Locale.ROOT);
-    }
 
-    private static Volume volume(VolumeRow row, Optional<VolumeHealth> health) {
-        return new Volume(
-                row.name(),
-                row.id().value(),
-                row.sizeBytes(),
-                row.extents().size(),
-                row.policy().mirrors(),
-                row.lease().holder().map(Holder::server).map(Object::toString),
-                row.lease().epoch(),
-                health.map(h -> word(h.state(row.policy().mirrors()))).orElse("unknown"),
-                health.map(VolumeHealth::inSync),
-                health.map(VolumeHealth::reachable),
-                row.labels(),
-                row.formerNames());
-    }
+
+
 
     @Override
     public String text() {
@@ -164,40 +139,17 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
                         "EPOCH",
                         "HEALTH");
 
-        /** Formats the next page. Only the first page has headings. */
-        public String text(VolumesReport page) {
-            page.volumes.forEach(
-                    volume -> row(volume, "", "", volume.healthText(Optional.empty())));
-            return table.take();
-        }
 
-        /** Formats the next page, with what the conditions add to the health. */
-        public String text(VolumeListReport page) {
-            page.volumes()
-                    .forEach(row ->
-                            row(
-                                    row.volume(),
-                                    ClientReport.summary(row.clients()),
-                                    row.lastBackup()
-                                            .map(last ->
-                                                    SnapshotsReport.age(last.ageSeconds()) + " ago")
-                                            .orElse(""),
-                                    row.healthText()));
-            return table.take();
-        }
 
-        private void row(Volume v, String client, String backup, String health) {
-            table.row(
-                    v.name,
-                    v.id,
-                    new ByteSize(v.size),
-                    v.extents,
-                    v.mirrors,
-                    client,
-                    backup,
-                    v.coordinator.orElse(""),
-                    v.epoch,
-                    health);
-        }
+/** Formats the next page. Only the first page has headings. */
+public String text(VolumesReport page) {
+    for (Volume v : page.volumes) {
+        table.row(v.name, v.id, new ByteSize(v.size), v.extents, v.mirrors, ClientReport.summary(v.clients),
+            v.lastBackup.map(last -> SnapshotsReport.age(last.ageSeconds()) + " ago").orElse(""), v.coordinator.orElse(""), v.epoch, v.healthText());
+    }
+    return table.take();
+}
+
+
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.report;
 
+import io.ashlar.ops.testing.MemoryCluster;
 import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -8,18 +9,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class JsonPagesTest {
-    private static final VolumesReport.Volume ROW =
-            new VolumesReport.Volume(
-                    "db",
-                    1,
-                    512,
-                    1,
-                    3,
-                    Optional.empty(),
-                    0,
-                    "healthy",
-                    Optional.of(3),
-                    Optional.of(3));
+private static final VolumesReport.Volume ROW = row();
+
+private static VolumesReport.Volume row() {
+    MemoryCluster cluster = MemoryCluster.takingSnapshots();
+    cluster.create("db", 3);
+    return VolumesReport.ask(cluster, cluster.volumes(true)).volumes().getFirst();
+}
 
     @Test
     void pagesTogetherAreTheTextOfTheWholeReport() {

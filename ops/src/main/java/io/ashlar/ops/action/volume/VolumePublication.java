@@ -157,7 +157,7 @@ public final class VolumePublication {
         if (SnapshotName.of(volume).isEmpty()) {
             enforced(view);
         }
-        return hosts(view, servers).stream()
+        return hosts(view).stream()
                 .filter(report -> report.target().host().equals(hostNqn))
                 .findFirst()
                 .orElseThrow(() -> unpublishedSince(hostNqn));
@@ -167,18 +167,11 @@ public final class VolumePublication {
     public List<HostPublicationReport> hosts() {
         return hosts(
                 metadata.volumeOrRetained(
-                        SnapshotName.of(volume).map(SnapshotName::volume).orElse(volume)),
-                servers());
+                        SnapshotName.of(volume).map(SnapshotName::volume).orElse(volume)));
     }
 
-    private List<HostPublicationReport> hosts(VolumeView view, List<ServerRow> servers) {
-        ClusterId cluster = metadata.clusterId();
-        return NvmeReport.of(
-                        cluster,
-                        view,
-                        servers,
-                        new DiskIdentities(metadata).adopted(view.volume().id()))
-                .stream()
+    private List<HostPublicationReport> hosts(VolumeView view) {
+return NvmeReport.ask(metadata, view).stream()
                 .filter(report -> report.name().equals(volume))
                 .map(report -> HostPublicationReport.of(report, view))
                 .toList();

@@ -77,7 +77,7 @@ final class SpaceRoutes {
         String prefix = anonymous ? "" : prefix(call);
 
         SpaceReport all =
-                SpaceQueries.page(
+                SpaceReport.ask(
                         call.cluster(),
                         new Query.ShowUsage(
                                 prefix,
@@ -93,8 +93,7 @@ final class SpaceRoutes {
 
     private static VolumeSpaceReport volume(Call call) {
         VolumeSpaceReport space =
-                SpaceQueries.volume(
-                        call.cluster(), call.cluster().volumeOrRetained(call.volume()).volume());
+                VolumeSpaceReport.ask(call.cluster(), call.cluster().volumeOrRetained(call.volume()).volume().id()).orElseThrow(() -> call.notFound("volume"));
         return new VolumeSpaceReport(space.volume().seenBy(call::sees), space.snapshots());
     }
 

@@ -105,8 +105,7 @@ record Volume(
         Map<VolumeId, VolumeContent> contents = contents(call, listed);
         Map<VolumeId, VolumeCondition> conditions = Conditions.of(call.cluster(), listed);
         Function<VolumeId, Optional<List<ClientReport>>> clients =
-                ClientReport.ask(
-                        call.cluster()::ask, listed.volumes().stream().map(VolumeRow::id).toList());
+                ClientReport.ask(call.cluster(), listed.volumes().stream().map(VolumeRow::id).toList());
         boolean anonymous = call.token().equals(Caller.ANONYMOUS);
         List<Volume> volumes = new ArrayList<>();
         for (VolumeRow row : listed.volumes()) {
