@@ -185,7 +185,7 @@ public final class ClusterWatch {
                     Content.json(
                             Json.line(
                                     VolumesReport.ask(
-                                            metadata, Answers.volumePages(metadata).all(true))));
+                                            metadata, metadata.volumePages().all(true))));
         } catch (StorageException _) {
             // The previous list stays, and the state reports the failure.
         }
@@ -217,9 +217,9 @@ public final class ClusterWatch {
 
     private View refresh() {
         Answer.Status status =
-                Answers.expect(metadata.ask(new Query.ShowStatus()), Answer.Status.class);
+                metadata.ask(new Query.ShowStatus(), Answer.Status.class);
         Answer.Servers servers =
-                Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
+                metadata.ask(new Query.ListServers(true), Answer.Servers.class);
         Faults now = Faults.of(status, servers);
         
         waiting = DegradedVolumes.waiting(status);

@@ -3,7 +3,6 @@ package io.ashlar.ops.csi;
 import io.ashlar.ops.csi.service.ClusterCalls;
 import csi.v1.Csi.ControllerGetCapabilitiesRequest;
 import io.ashlar.grpc.UnixServer;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
@@ -264,7 +263,7 @@ public final class Driver implements AutoCloseable {
                 new ShareStore(options.kubernetes().orElseThrow().connect(), given.namespace());
         Shares shares =
                 new Shares(
-                        MetadataRequests.over(cluster),
+                        cluster,
                         store,
                         given.podTemplate(),
                         given.trustedNetwork(),

@@ -220,6 +220,8 @@ class SpaceCliTest extends CommandRunner {
                 "token create t --role volumes --prefix vm --quota-stored 1MiB");
     }
 
+
+
     @Test
     void dfShowsWhatDeletedVolumesHold() {
         reportSizes();

@@ -3,6 +3,7 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.metadata.api.MetadataClient;
 import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
@@ -26,7 +27,6 @@ import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.api.ApiClient;
 import io.ashlar.ops.attach.PlainClient;
 import io.ashlar.ops.backup.Backups;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.tables.TableExport;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ class AgeIT {
                     "-Dashlar.timeout.volume-metrics=1s",
                     "-Dashlar.timeout.volume-settings=5s");
 
-    private final MetadataRequests metadata = MetadataRequests.over(cluster.metadata());
+    private final MetadataClient metadata = cluster.metadata();
 
     @Test
     void nothingGrowsWithTheNumberOfDeletedVolumes() throws Exception {
@@ -220,7 +220,7 @@ class AgeIT {
                 () -> backUp(api, volume));
         api.send("DELETE " + path + "?force=true&snapshots=true").expect(204);
         RecoverableVolumes deleted =
-                new RecoverableVolumes(MetadataRequests.over(cluster.metadata()));
+                new RecoverableVolumes(cluster.metadata());
         deleted.purge(deleted.get(volume));
     }
 

@@ -15,7 +15,6 @@ import io.grpc.Status;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.DriverOptions;
 import io.ashlar.ops.csi.FakeApiServer;
 import io.ashlar.ops.csi.node.NodeKey;
@@ -111,7 +110,7 @@ class CsiRestoreIT {
     }
 
     private Optional<VolumeRow> find(String volume) {
-        return MetadataRequests.over(controller).findVolume(volume);
+        return controller.findVolume(volume);
     }
 
     private void assertRestored(CreateVolumeRequest request) {

@@ -311,13 +311,13 @@ public final class MemoryCluster extends FaultyClient {
     }
 
     public synchronized List<String> volumes() {
-        return Answers.volumePages(catalog).all(false).volumes().stream()
+        return catalog.volumePages().all(false).volumes().stream()
                 .map(VolumeRow::name)
                 .toList();
     }
 
     public synchronized List<NewsRow> events() {
-        return Answers.expect(catalog.ask(new Query.ReadNews(1, 1000)), Answer.News.class).rows();
+        return catalog.ask(new Query.ReadNews(1, 1000), Answer.News.class).rows();
     }
 
     /** Does what the leader and the coordinators do for the next run of the only job. */

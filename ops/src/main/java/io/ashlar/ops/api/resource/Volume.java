@@ -161,7 +161,8 @@ record Volume(
 
     static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
         Query query = new Query.ShowContents(listed.volumes().stream().map(VolumeRow::id).toList());
-        return call.cluster().ask(query, Answer.Contents.class).volumes().stream()
+        return call.cluster().ask(query, Answer.Contents.class).volumes()
+                .stream()
                 .collect(
                         Collectors.toMap(
                                 VolumeContent::id,

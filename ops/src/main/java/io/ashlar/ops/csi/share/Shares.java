@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.share;
 
+import io.ashlar.metadata.api.MetadataClient;
 import csi.v1.Csi.VolumeCapability.MountVolume;
 import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.error.ErrorCode;
@@ -9,7 +10,6 @@ import io.grpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.LostNode;
 import io.ashlar.ops.csi.nfs.MountOptions;
@@ -41,7 +41,7 @@ public final class Shares implements Sharing {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(15);
     private static final Duration CHANGE_INTERVAL = Duration.ofSeconds(1);
 
-    private final MetadataRequests metadata;
+    private final MetadataClient metadata;
     private final ShareStore store;
     private final ServerObjects servers;
     private final ServerHealth health;
@@ -61,7 +61,7 @@ public final class Shares implements Sharing {
      * until their last clients have left.
      */
     public Shares(
-            MetadataRequests metadata,
+            MetadataClient metadata,
             ShareStore store,
             ObjectNode podTemplate,
             boolean trustedNetwork,

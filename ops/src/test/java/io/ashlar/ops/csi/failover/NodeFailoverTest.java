@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.failover;
 
+import io.ashlar.metadata.api.MetadataClient;
 import csi.v1.Csi.VolumeCapability.MountVolume;
 import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,7 +20,6 @@ import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.ops.action.volume.VolumePublication;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.MemoryApi;
 import io.ashlar.ops.csi.kubernetes.Kind;
 import io.ashlar.ops.csi.kubernetes.LostNode;
@@ -59,7 +59,7 @@ class NodeFailoverTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     private final MemoryCluster cluster = MemoryCluster.withTwoVolumes();
-    private final MetadataRequests metadata = MetadataRequests.over(cluster);
+    private final MetadataClient metadata = cluster;
     private final MemoryApi api = new MemoryApi();
     private final AtomicLong enforced = new AtomicLong();
     private final ShareStore shares =

@@ -1,5 +1,6 @@
 package io.ashlar.ops.csi.share;
 
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.csi.CsiRequests;
 import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
 import csi.v1.Csi.VolumeCapability.MountVolume;
@@ -20,7 +21,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.action.volume.VolumePublication;
-import io.ashlar.ops.cluster.MetadataRequests;
 import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.MemoryApi;
 import io.ashlar.ops.csi.claim.KubernetesApi;
@@ -79,7 +79,7 @@ class SharesTest {
         ObjectNode template = Json.MAPPER.createObjectNode();
         template.withArray("/spec/containers").addObject().put("image", image);
         return new Shares(
-                MetadataRequests.over(cluster), store, template, trustedNetwork, () -> now);
+                cluster, store, template, trustedNetwork, () -> now);
     }
 
     private void heartbeat(String node, String... addresses) {
@@ -227,7 +227,7 @@ class SharesTest {
 
     @Test
     void aVolumeIsNeverSharedAndUsedDirectlyAtOnce() {
-        VolumePublication direct = new VolumePublication(MetadataRequests.over(cluster), "data");
+        VolumePublication direct = new VolumePublication(cluster, "data");
         direct.publish("node:n1", false, false);
         assertFails(ErrorCode.IN_USE, "published to [node:n1]", () -> publish("n2"));
         assertEquals(List.of(), api.all());
@@ -312,7 +312,7 @@ class SharesTest {
 
     @Test
     void aCallForAClientNeverEndsThePublicationOfTheServer() {
-        MetadataRequests metadata = MetadataRequests.over(cluster);
+        MetadataClient metadata = cluster;
         Methods methods = publishing();
         publish("n1");
         new VolumePublication(metadata, "data").publish("node:n1", false, false);
