@@ -1,17 +1,10 @@
 package io.ashlar.ops.action;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
-import io.ashlar.ops.report.Report;
-import io.ashlar.ops.report.SpaceReport;
-import io.ashlar.ops.report.VolumeSpaceReport;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Gatherers;
 
@@ -20,19 +13,13 @@ public final class SpaceQueries {
 
     private SpaceQueries() {}
 
-
-
-
-
-
-
-/** Returns the space of those volumes that exist. */
-public static List<VolumeUsage> volumes(MetadataClient metadata, List<VolumeId> volumes) {
-    return volumes.stream().gather(Gatherers.windowFixed(Query.ShowVolumeUsage.MAX_VOLUMES))
-        .map(batch -> metadata.ask(new Query.ShowVolumeUsage(batch), Answer.VolumeUsages.class)).flatMap(answer -> answer.volumes().stream()).toList();
-}
-
-
-
-
+    /** Returns the space of those volumes that exist. */
+    public static List<VolumeUsage> volumes(MetadataClient metadata, List<VolumeId> volumes) {
+        return volumes.stream()
+                .gather(Gatherers.windowFixed(Query.ShowVolumeUsage.MAX_VOLUMES))
+                .map(batch ->
+                        metadata.ask(new Query.ShowVolumeUsage(batch), Answer.VolumeUsages.class))
+                .flatMap(answer -> answer.volumes().stream())
+                .toList();
+    }
 }

@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.action.BackupStoreAccess;
-import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.backup.BackupChecks;
 import io.ashlar.ops.action.backup.BackupCreation;
 import io.ashlar.ops.action.backup.BackupLists;
@@ -32,9 +31,7 @@ import io.ashlar.ops.backup.Hold;
 import io.ashlar.ops.backup.PruneResult;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.Confirmation;
-import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.BackupCheckReport;
 import io.ashlar.ops.report.BackupPruneReport;
 import io.ashlar.ops.report.BackupReleaseReport;
@@ -47,7 +44,6 @@ import io.ashlar.ops.report.RestoreReport;
 import io.ashlar.ops.report.SourceStartReport;
 import io.ashlar.ops.report.StoreRestoreReport;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -72,17 +68,13 @@ import picocli.CommandLine.Spec;
         description = "Manages incremental backups of volumes in a directory or an S3 bucket.")
 final class BackupCommands {
     private final Session session;
-    private final PrintWriter err;
     private final Confirmation confirmation;
-    private final Warnings warnings;
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    BackupCommands(Session session, PrintWriter err, Confirmation confirmation) {
+    BackupCommands(Session session, Confirmation confirmation) {
         this.session = session;
-        this.err = err;
         this.confirmation = confirmation;
-        this.warnings = new Warnings(session, err);
     }
 
     /**
@@ -91,7 +83,7 @@ final class BackupCommands {
      */
     private <R extends Report> void run(
             StoreOptions store, Function<Backups, R> work, Function<R, Optional<String>> failure) {
-        print(store.access(session).use(session, warnings, work), failure);
+        print(store.access(session).use(session, session.warnings(), work), failure);
     }
 
     /** After a login, runs {@code job} with the store's name in place of {@code work}. */
@@ -100,7 +92,7 @@ final class BackupCommands {
             BiFunction<ApiJobs, String, R> job,
             Function<Backups, R> work,
             Function<R, Optional<String>> failure) {
-        session.apiJobs(err, warnings)
+        session.apiJobs()
                 .ifPresentOrElse(
                         jobs -> print(job.apply(jobs, store.name(session)), failure),
                         () -> run(store, work, failure));
@@ -116,7 +108,6 @@ final class BackupCommands {
                 .ifPresent(damage -> {
                     throw new StorageException(ErrorCode.CORRUPT, damage);
                 });
-        warnings.succeeded();
     }
 
     @LongRunning(until = "the backup is stored", local = true)
@@ -156,19 +147,15 @@ final class BackupCommands {
         return backups;
     }
 
-    private Progress progress() {
-        return CopyProgress.of(session, err);
-    }
-
     private BackupCreation creation(StoreOptions store) {
         return new BackupCreation(
                 session,
                 UUID.randomUUID(),
                 BackupOwner.OPERATOR,
                 store.access(session).location(),
-                this::progress,
-                warnings,
-                err::println);
+                session::progress,
+                session.warnings(),
+                session.err()::println);
     }
 
     @Command(
@@ -180,7 +167,7 @@ final class BackupCommands {
         run(
                 store,
                 (jobs, name) -> jobs.list(name, volume),
-                backups -> BackupLists.read(backups, volume, _ -> true, warnings),
+                backups -> BackupLists.read(backups, volume, _ -> true, session.warnings()),
                 _ -> Optional.empty());
     }
 
@@ -195,11 +182,14 @@ final class BackupCommands {
         run(
                 store,
                 backups -> {
-                    ClaimBackupsReport report = ClaimBackups.read(backups, warnings).report(filter);
+                    ClaimBackupsReport report =
+                            ClaimBackups.read(backups, session.warnings()).report(filter);
                     if (report.backups().isEmpty()) {
-                        warnings.accept(
-                                "this store has no backup of "
-                                        + filter.map(text -> "'" + text + "'").orElse("a claim"));
+                        session.warnings()
+                                .accept(
+                                        "this store has no backup of "
+                                                + filter.map(text -> "'" + text + "'")
+                                                        .orElse("a claim"));
                     }
                     return report;
                 });
@@ -294,9 +284,9 @@ final class BackupCommands {
                                     backups,
                                     backup,
                                     skipUnreadable,
-                                    this::progress,
-                                    warnings,
-                                    err::println);
+                                    session::progress,
+                                    session.warnings(),
+                                    session.err()::println);
                     if (instant) {
                         String volume = to.orElse(backup.volume());
                         restore.instantly(volume, Optional.empty(), 0, options);
@@ -358,9 +348,9 @@ final class BackupCommands {
                                     backups,
                                     backup,
                                     /* skipUnreadable= */ false,
-                                    this::progress,
-                                    warnings,
-                                    err::println);
+                                    session::progress,
+                                    session.warnings(),
+                                    session.err()::println);
                     RestoreOptions options =
                             RestoreOptions.of(
                                     RestoreOptions.Caller.OPERATOR,
@@ -385,7 +375,7 @@ final class BackupCommands {
         StoreRestoreReport report =
                 access.use(
                         session,
-                        warnings,
+                        session.warnings(),
                         backups ->
                                 StoreRestore.run(
                                         session,
@@ -393,13 +383,12 @@ final class BackupCommands {
                                         prefix.orElse(""),
                                         normalized(cluster),
                                         backup -> restore.accept(backups, backup),
-                                        warnings::all));
+                                        session.warnings()::all));
         session.print(report);
         if (!report.failed().isEmpty()) {
             throw new StorageException(
                     ErrorCode.IO, "not restored: " + String.join(", ", report.failed().keySet()));
         }
-        warnings.succeeded();
     }
 
     @Command(
@@ -437,13 +426,14 @@ final class BackupCommands {
         store.access(session)
                 .use(
                         session,
-                        err::println,
+                        session.err()::println,
                         backups -> {
                             Backup backup =
                                     backups.find(
                                             name.map(SnapshotName::volume).orElse(target),
                                             name.map(SnapshotName::snapshot));
-                            new BackupServer(backups, backup, skipUnreadable, err::println)
+                            new BackupServer(
+                                            backups, backup, skipUnreadable, session.err()::println)
                                     .run(
                                             listen,
                                             socket.orElse(Path.of(backup.volume() + ".sock")),

@@ -26,7 +26,6 @@ import io.ashlar.ops.nvmeclient.Initiator;
 import io.ashlar.ops.nvmeclient.TlsKeyFile;
 import io.ashlar.ops.report.BenchReport;
 import io.ashlar.ops.tool.Tool;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +63,6 @@ final class BenchCommand implements Runnable {
                     new Job("1 MiB write, depth 8", false, 1 << 20, 8, true));
 
     private final Session session;
-    private final PrintWriter err;
 
     @Parameters(paramLabel = "VOLUME")
     private String volume = "";
@@ -95,9 +93,8 @@ final class BenchCommand implements Runnable {
             description = "Uses TLS for --nvme-host, with the host's key in this file.")
     private Optional<Path> nvmeTlsKey = Optional.empty();
 
-    BenchCommand(Session session, PrintWriter err) {
+    BenchCommand(Session session) {
         this.session = session;
-        this.err = err;
     }
 
     @Override
@@ -158,8 +155,8 @@ final class BenchCommand implements Runnable {
         List<BenchReport.Load> loads = new ArrayList<>();
         for (Job job : JOBS) {
             if (write || !job.writes()) {
-                err.println(job.name() + " for " + duration.toSeconds() + " s");
-                err.flush();
+                session.err().println(job.name() + " for " + duration.toSeconds() + " s");
+                session.err().flush();
                 loads.add(measure.apply(job));
             }
         }

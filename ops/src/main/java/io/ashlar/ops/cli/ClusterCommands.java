@@ -18,13 +18,11 @@ import io.ashlar.ops.action.server.ServerMaintenance;
 import io.ashlar.ops.agent.RemoteUnits;
 import io.ashlar.ops.authority.AgentClient;
 import io.ashlar.ops.cli.session.BackgroundCommand;
-import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.setup.PortProbe;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.systemd.Units;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,17 +36,9 @@ import picocli.CommandLine.Option;
         name = "cluster",
         description =
                 "Finalizes an upgrade, or restarts, shuts down or starts all daemons of a cluster that 'init' has set up.")
-final class ClusterCommands {
+record ClusterCommands(Session session) {
     /** Well above the time after which systemd kills a daemon that does not stop. */
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
-
-    private final Session session;
-    private final PrintWriter err;
-
-    ClusterCommands(Session session, PrintWriter err) {
-        this.session = session;
-        this.err = err;
-    }
 
     @LongRunning(until = "all daemons have restarted", local = true)
     @Command(
@@ -161,8 +151,6 @@ final class ClusterCommands {
 
     private void announce(String step) {
         BackgroundCommand.workBegins();
-        if (session.format() == OutputFormat.TEXT) {
-            err.println(step);
-        }
+        session.remark(step);
     }
 }

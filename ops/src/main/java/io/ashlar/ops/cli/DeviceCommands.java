@@ -36,7 +36,6 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.VerifyReport;
 import io.ashlar.ops.tables.CompressedVolumes;
 import io.ashlar.ops.tables.Survey;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,15 +56,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Inspects, verifies, grows and exports offline devices, and replaces, "
                         + "adopts, drains or removes devices.")
-final class DeviceCommands {
-
-    private final Session session;
-    private final PrintWriter err;
-
-    DeviceCommands(Session session, PrintWriter err) {
-        this.session = session;
-        this.err = err;
-    }
+record DeviceCommands(Session session) {
 
     @Command(
             name = "remove",
@@ -213,7 +204,7 @@ final class DeviceCommands {
             })
     void replace(@Parameters(paramLabel = "DIR") Path directory) {
         Optional<DeviceId> _ = DeviceFormat.identity(directory); // throws if the device is in use
-        UnusableDirectory.rootWarning(directory).ifPresent(err::println);
+        UnusableDirectory.rootWarning(directory).ifPresent(session.err()::println);
         DeviceFormat.replace(directory);
         session.print(new DoneReport("replaced", directory.toString()));
     }
@@ -248,7 +239,7 @@ final class DeviceCommands {
                             .formatted(server.id(), server.peerAddress()));
         }
         ClusterId cluster = session.ask(new Query.ShowStatus(), Answer.Status.class).cluster();
-        UnusableDirectory.rootWarning(directory).ifPresent(err::println);
+        UnusableDirectory.rootWarning(directory).ifPresent(session.err()::println);
         ServerIdentity.adopt(directory, server, cluster);
         session.print(new DoneReport("adopted server", server.id().name()));
     }

@@ -2,7 +2,6 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.ops.report.SpaceReport;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.server.PoolCapacity;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;

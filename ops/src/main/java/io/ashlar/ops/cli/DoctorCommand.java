@@ -96,7 +96,7 @@ final class DoctorCommand implements Callable<Integer> {
         checked.add("metadata peers");
         PeerSurvey survey = session.survey();
         try {
-            check(session.withClient(survey, State::ask), survey);
+            check(State.ask(session), survey);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;

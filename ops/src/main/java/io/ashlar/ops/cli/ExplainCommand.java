@@ -61,7 +61,7 @@ final class ExplainCommand implements Callable<Integer> {
     public Integer call() {
         GroupProbe probe = GroupProbe.start(session);
         try {
-            session.print(probe.withClient(metadata -> explain(metadata, probe)));
+            session.print(explain(session, probe));
             return CommandLine.ExitCode.OK;
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {

@@ -22,13 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "hold",
         description = "Lists and releases the holds that keep snapshots from being deleted.")
-final class HoldCommands {
-
-    private final Session session;
-
-    HoldCommands(Session session) {
-        this.session = session;
-    }
+record HoldCommands(Session session) {
 
     @Command(
             name = "list",

@@ -3,13 +3,11 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.metadata.model.HostKeyRow;
 import io.ashlar.ops.action.NvmeHostKeys;
-import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.HostKeyFile;
 import io.ashlar.ops.report.HostKeysReport;
 import io.ashlar.ops.report.Report;
-import java.io.PrintWriter;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,15 +18,7 @@ import picocli.CommandLine.Parameters;
         name = "host-key",
         addMethodSubcommands = false,
         description = "Creates, rotates and removes the keys of NVMe hosts.")
-final class HostKeyCommands {
-
-    private final Session session;
-    private final PrintWriter err;
-
-    HostKeyCommands(Session session, PrintWriter err) {
-        this.session = session;
-        this.err = err;
-    }
+record HostKeyCommands(Session session) {
 
     @Command(
             name = "create",
@@ -56,8 +46,8 @@ final class HostKeyCommands {
                     "Gives a host a new key, and prints its key file. The old key works until 'confirm'.")
     void rotate(@Parameters(paramLabel = "NQN") String host) {
         printFile(keys -> {
-            if (keys.get(host).previous().isPresent() && session.format() == OutputFormat.TEXT) {
-                err.println(
+            if (keys.get(host).previous().isPresent()) {
+                session.remark(
                         "No new key was created, because the last rotation is not confirmed yet.");
             }
             return keys.rotate(host);
@@ -101,8 +91,8 @@ final class HostKeyCommands {
         print(keys -> {
             HostKeyRow row = action.apply(keys);
             HostKeyFile file = keys.file(row);
-            if (!row.confirmed() && session.format() == OutputFormat.TEXT) {
-                err.println(
+            if (!row.confirmed()) {
+                session.remark(
                         "The servers do not require this key yet. When the host has it, run: ashlar host-key confirm "
                                 + ShellWord.of(row.host()));
             }

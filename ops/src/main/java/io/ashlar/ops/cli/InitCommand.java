@@ -9,7 +9,6 @@ import io.ashlar.ops.cli.setup.Startup;
 import io.ashlar.ops.cli.setup.ThisMachine;
 import io.ashlar.ops.cluster.Wait;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -26,7 +25,6 @@ import picocli.CommandLine.Option;
 final class InitCommand implements Runnable {
 
     private final Session session;
-    private final PrintWriter err;
 
     @Mixin private final SetupOptions options = new SetupOptions();
 
@@ -37,9 +35,8 @@ final class InitCommand implements Runnable {
                     "How long the machines' certificates last. They renew themselves (default: 90d).")
     private Duration lifetime = MachineList.DEFAULT_LIFETIME;
 
-    InitCommand(Session session, PrintWriter err) {
+    InitCommand(Session session) {
         this.session = session;
-        this.err = err;
     }
 
     @Override
@@ -50,9 +47,7 @@ final class InitCommand implements Runnable {
                         machine, MachinePlan.Kind.FIRST, Optional.empty(), ThisMachine::address);
         try {
             new MachineSetup(machine, plan).init(lifetime);
-            session.print(
-                    new Startup(machine, plan, SetupOptions.progress(session, err))
-                            .run(Wait.unlimited()));
+            session.print(new Startup(machine, plan, session::remark).run(Wait.unlimited()));
         } catch (IOException e) {
             throw SetupOptions.failure(e);
         }

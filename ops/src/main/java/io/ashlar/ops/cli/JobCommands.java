@@ -15,12 +15,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code ashlar job}: the jobs of the management API. */
 @Command(name = "job", description = "Lists and cancels the jobs of the management API.")
-final class JobCommands {
-    private final Session session;
-
-    JobCommands(Session session) {
-        this.session = session;
-    }
+record JobCommands(Session session) {
 
     @Command(name = "list", description = "Lists the jobs of the last 24 hours, oldest first.")
     void list() {

@@ -12,7 +12,6 @@ import io.ashlar.ops.cli.setup.MachineSetup;
 import io.ashlar.ops.cli.setup.Startup;
 import io.ashlar.ops.cli.setup.ThisMachine;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -31,7 +30,6 @@ import picocli.CommandLine.Parameters;
 final class JoinCommand implements Runnable {
 
     private final Session session;
-    private final PrintWriter err;
 
     @Parameters(
             arity = "0..1",
@@ -59,9 +57,8 @@ final class JoinCommand implements Runnable {
             description = "Replaces the machine even if it has the last current copy of a volume.")
     private boolean acceptsLoss;
 
-    JoinCommand(Session session, PrintWriter err) {
+    JoinCommand(Session session) {
         this.session = session;
-        this.err = err;
     }
 
     @Override
@@ -83,9 +80,7 @@ final class JoinCommand implements Runnable {
                         () -> ThisMachine.text(Enrolment.check(token.orElseThrow())));
         try {
             new MachineSetup(machine, plan).join(token, acceptsLoss);
-            session.print(
-                    new Startup(machine, plan, SetupOptions.progress(session, err))
-                            .run(session.newWait()));
+            session.print(new Startup(machine, plan, session::remark).run(session.newWait()));
         } catch (IOException e) {
             throw SetupOptions.failure(e);
         }

@@ -37,7 +37,9 @@ record LoginStrategy(
         }
         session.api(api);
         try (session) {
-            return next.execute(all);
+            int code = next.execute(all);
+            session.warnings().succeeded();
+            return code;
         }
     }
 

@@ -23,7 +23,6 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.JoinTokensReport;
 import io.ashlar.ops.report.MachinesReport;
 import io.ashlar.ops.report.Warning;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,18 +41,10 @@ import picocli.CommandLine.Parameters;
         name = "machine",
         addMethodSubcommands = false,
         description = "Creates join tokens, and lists and removes the cluster's machines.")
-final class MachineCommands {
+record MachineCommands(Session session) {
 
     private static final String VOLUMES =
             "The volumes that the host may read and write; '*' matches any text.";
-
-    private final Session session;
-    private final PrintWriter err;
-
-    MachineCommands(Session session, PrintWriter err) {
-        this.session = session;
-        this.err = err;
-    }
 
     @Command(name = "token", description = "Creates a token with which one machine can join.")
     void token(
@@ -209,7 +200,7 @@ final class MachineCommands {
                             paramLabel = "FILE",
                             description = "A file with a join token, or - for standard input.")
                     Optional<Path> tokenFile) {
-        UnusableDirectory.rootWarning(directory).ifPresent(err::println);
+        UnusableDirectory.rootWarning(directory).ifPresent(session.err()::println);
         Applicant applicant =
                 new Applicant(name, address, Optional.empty(), names == null ? List.of() : names);
         if (tokenFile.isEmpty()) {

@@ -31,7 +31,6 @@ import io.ashlar.ops.report.SurvivorReport;
 import io.ashlar.ops.report.Warning;
 import io.ashlar.ops.tables.TableExport;
 import io.ashlar.ops.tables.TableText;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +53,6 @@ import picocli.CommandLine.Parameters;
 final class MetadataCommand implements Runnable, CheckedOptions {
 
     private final Session session;
-    private final PrintWriter err;
 
     @Option(names = "--id", paramLabel = "ID", description = "This peer's id in --peers.")
     private Optional<String> id = Optional.empty();
@@ -102,9 +100,8 @@ final class MetadataCommand implements Runnable, CheckedOptions {
             description = "A file to write once the peer listens.")
     private Optional<Path> readyFile = Optional.empty();
 
-    MetadataCommand(Session session, PrintWriter err) {
+    MetadataCommand(Session session) {
         this.session = session;
-        this.err = err;
     }
 
     @Override
@@ -248,7 +245,7 @@ final class MetadataCommand implements Runnable, CheckedOptions {
                     boolean accept) {
         try (SurvivingPeer peer = SurvivingPeer.open(left)) {
             if (accept) {
-                UnusableDirectory.rootWarning(left).ifPresent(err::println);
+                UnusableDirectory.rootWarning(left).ifPresent(session.err()::println);
                 peer.goOnAlone();
             }
             session.print(
@@ -288,7 +285,7 @@ final class MetadataCommand implements Runnable, CheckedOptions {
                                     "All peers, with their old addresses (default: the list stored in "
                                             + "the directory).")
                     Optional<PeerList> old) {
-        UnusableDirectory.rootWarning(stopped).ifPresent(err::println);
+        UnusableDirectory.rootWarning(stopped).ifPresent(session.err()::println);
         PeerAddress moved =
                 AddressChange.apply(
                         stopped,
@@ -348,7 +345,7 @@ final class MetadataCommand implements Runnable, CheckedOptions {
                             description =
                                     "Confirms that no server has run since the file was written.")
                     boolean unchanged) {
-        UnusableDirectory.rootWarning(target).ifPresent(err::println);
+        UnusableDirectory.rootWarning(target).ifPresent(session.err()::println);
         TableFiles.importInto(config(peer, group, target), file, unchanged);
         Warning tokens =
                 new Warning(

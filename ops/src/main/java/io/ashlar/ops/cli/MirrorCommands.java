@@ -11,13 +11,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code ashlar mirror}: operations on single mirrors of a volume. */
 @Command(name = "mirror", description = "Moves the mirrors of a volume.")
-final class MirrorCommands {
-
-    private final Session session;
-
-    MirrorCommands(Session session) {
-        this.session = session;
-    }
+record MirrorCommands(Session session) {
 
     @LongRunning(until = "the mirrors have moved", waits = false)
     @Command(

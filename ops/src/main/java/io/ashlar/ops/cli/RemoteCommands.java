@@ -27,8 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "remote",
         addMethodSubcommands = false,
         description = "Adds, lists and removes the clusters from which this one pulls replicas.")
-final class RemoteCommands {
-    private final Session session;
+record RemoteCommands(Session session) {
 
     /** The options of {@code add} and {@code set}. */
     static final class Settings {
@@ -124,10 +123,6 @@ final class RemoteCommands {
             return file.map(path ->
                     path.toString().isEmpty() ? "" : path.toAbsolutePath().normalize().toString());
         }
-    }
-
-    RemoteCommands(Session session) {
-        this.session = session;
     }
 
     @Command(

@@ -6,7 +6,6 @@ import io.ashlar.ops.action.server.SiteResume;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.ResumeReport;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -25,7 +24,6 @@ final class ResumeCommand implements Callable<Integer> {
 
     private final Session session;
     private final Confirmation confirmation;
-    private final PrintWriter err;
 
     @Option(
             names = "--without",
@@ -49,9 +47,8 @@ final class ResumeCommand implements Callable<Integer> {
                     "The person responsible, who is recorded with the volumes (default: ${DEFAULT-VALUE}).")
     private String operator = "";
 
-    ResumeCommand(Session session, PrintWriter err, Confirmation confirmation) {
+    ResumeCommand(Session session, Confirmation confirmation) {
         this.session = session;
-        this.err = err;
         this.confirmation = confirmation;
     }
 
@@ -71,7 +68,9 @@ final class ResumeCommand implements Callable<Integer> {
         session.print(report);
         boolean declined = !report.done() && !report.volumes().isEmpty();
         if (declined) {
-            err.println("Nothing was changed. Add --accept-loss to proceed without a question.");
+            session.err()
+                    .println(
+                            "Nothing was changed. Add --accept-loss to proceed without a question.");
         }
         return declined || report.more() || !report.others().isEmpty() ? 1 : 0;
     }

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.action.BackupStoreAccess;
-import io.ashlar.ops.action.Progress;
 import io.ashlar.ops.action.backup.BackupRestore;
 import io.ashlar.ops.action.backup.RestoreOptions;
 import io.ashlar.ops.action.rewrite.SnapshotRevert;
@@ -17,15 +16,12 @@ import io.ashlar.ops.cli.image.ImageTransfer;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.RestoreReport;
 import io.ashlar.ops.report.RewritesReport;
 import io.ashlar.ops.report.UndoReport;
-import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -35,19 +31,9 @@ import picocli.CommandLine.Parameters;
         name = "rewrite",
         addMethodSubcommands = false,
         description = "Lists, finishes and undoes interrupted reverts, restores and imports.")
-final class RewriteCommands {
+record RewriteCommands(Session session) {
 
     private static final String FORCE = "Stops an attempt that still runs, instead of refusing.";
-
-    private final Session session;
-    private final PrintWriter err;
-    private final Warnings warnings;
-
-    RewriteCommands(Session session, PrintWriter err) {
-        this.session = session;
-        this.err = err;
-        this.warnings = new Warnings(session, err);
-    }
 
     @Command(name = "list", description = "Lists the rewrites that run or were interrupted.")
     void list() {
@@ -72,16 +58,16 @@ final class RewriteCommands {
             @Parameters(paramLabel = "VOLUME") String name,
             @Option(names = "--force", description = FORCE) boolean force) {
         VolumeView view = session.volume(name);
-        VolumeRewrite rewrite = new VolumeRewrite(session, view.volume(), warnings);
+        VolumeRewrite rewrite = new VolumeRewrite(session, view.volume(), session.warnings());
         RewriteRow row = rewrite.unfinished().orElseThrow(() -> VolumeRewrite.noRewrite(name));
-        Supplier<Progress> progress = () -> CopyProgress.of(session, err);
+
         Report report =
                 switch (row.source().kind()) {
                     case REVERT ->
                             new SnapshotRevert(
                                             session,
-                                            CopyProgress.onTerminal(session, err),
-                                            warnings)
+                                            CopyProgress.onTerminal(session, session.err()),
+                                            session.warnings())
                                     .finish(rewrite, row, force);
                     case RESTORE ->
                             BackupRestore.finish(
@@ -91,10 +77,11 @@ final class RewriteCommands {
                                     BackupStoreAccess.of(row.source()),
                                     RestoreOptions.Caller.OPERATOR,
                                     force,
-                                    progress,
-                                    warnings);
+                                    session::progress,
+                                    session.warnings());
                     case IMPORT ->
-                            new ImageTransfer(view, session, progress).finish(rewrite, row, force);
+                            new ImageTransfer(view, session, session::progress)
+                                    .finish(rewrite, row, force);
                 };
         session.print(report);
         if (report instanceof RestoreReport restored) {
@@ -103,7 +90,6 @@ final class RewriteCommands {
                         throw new StorageException(ErrorCode.CORRUPT, damage);
                     });
         }
-        warnings.succeeded();
     }
 
     @LongRunning(until = "the volume has its previous content", local = true)
@@ -130,7 +116,6 @@ final class RewriteCommands {
                     ErrorCode.CORRUPT,
                     "the listed ranges could not be read and are zeros now; the snapshot of the previous content is kept");
         }
-        warnings.succeeded();
     }
 
     @Command(
@@ -151,10 +136,9 @@ final class RewriteCommands {
         }
         rewrite(name).abandon(force);
         session.print(new DoneReport("abandoned", name));
-        warnings.succeeded();
     }
 
     private VolumeRewrite rewrite(String name) {
-        return new VolumeRewrite(session, session.volume(name).volume(), warnings);
+        return new VolumeRewrite(session, session.volume(name).volume(), session.warnings());
     }
 }

@@ -12,8 +12,6 @@ import io.ashlar.ops.action.NamedStores;
 import io.ashlar.ops.action.StoreLocation;
 import io.ashlar.ops.action.schedule.ScheduleChange;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +28,9 @@ import picocli.CommandLine.TypeConversionException;
 final class ScheduledBackupCommands {
     private ScheduledBackupCommands() {}
 
-    static List<Object> all(Session session, PrintWriter err) {
+    static List<Object> all(Session session) {
         return List.of(
-                new Schedule(session, new Warnings(session, err)),
+                new Schedule(session),
                 new ListAll(session),
                 new Unschedule(session),
                 new RunNow(session),
@@ -69,10 +67,7 @@ final class ScheduledBackupCommands {
         @Mixin private StoreOptions store = new StoreOptions();
         @Mixin private RetentionOptions retention = new RetentionOptions();
 
-        private final Warnings warnings;
-
-        Schedule(Session session, Warnings warnings) {
-            this.warnings = warnings;
+        Schedule(Session session) {
             this.session = session;
         }
 
@@ -87,11 +82,11 @@ final class ScheduledBackupCommands {
                                     all.current(selection), task, retention.change(), drillEvery);
             if (settings.backup().orElseThrow().keyFile().isEmpty()
                     && all.encryptsTo(task.store())) {
-                warnings.accept(
-                        "these backups will NOT be encrypted, although another schedule for this store has a key: was --key forgotten?");
+                session.warnings()
+                        .accept(
+                                "these backups will NOT be encrypted, although another schedule for this store has a key: was --key forgotten?");
             }
-            session.print(all.set(selection, settings, warnings));
-            warnings.succeeded();
+            session.print(all.set(selection, settings, session.warnings()));
         }
     }
 

@@ -3,21 +3,17 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.cli.session.OutputFormat;
-import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.setup.DeviceDirectory;
 import io.ashlar.ops.cli.setup.Installation;
 import io.ashlar.ops.cli.setup.MachinePlan;
 import io.ashlar.ops.cli.setup.Ports;
 import io.ashlar.ops.cli.setup.ThisMachine;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -105,10 +101,6 @@ final class SetupOptions {
                 zone.orElse("default"),
                 devices.stream().map(DeviceDirectory::parse).toList(),
                 nvme.orElse(MachinePlan.NvmeSecurity.TLS));
-    }
-
-    static Consumer<String> progress(Session session, PrintWriter err) {
-        return session.format() == OutputFormat.TEXT ? err::println : _ -> {};
     }
 
     static StorageException failure(IOException cause) {

@@ -34,7 +34,6 @@ import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.report.DoneReport;
@@ -46,14 +45,12 @@ import io.ashlar.ops.report.RevertReport;
 import io.ashlar.ops.report.SizedSnapshotsReport;
 import io.ashlar.ops.report.SnapshotsReport;
 import io.ashlar.ops.report.VolumeReport;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,19 +64,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Takes, schedules, lists, clones, compares and deletes snapshots, "
                         + "and reverts volumes to them.")
-final class SnapshotCommands {
-
-    private final Session session;
-    private final PrintWriter err;
-    private final Confirmation confirmation;
-    private final Warnings warnings;
-
-    SnapshotCommands(Session session, PrintWriter err, Confirmation confirmation) {
-        this.warnings = new Warnings(session, err);
-        this.session = session;
-        this.err = err;
-        this.confirmation = confirmation;
-    }
+record SnapshotCommands(Session session, Confirmation confirmation) {
 
     @LongRunning(
             until =
@@ -206,7 +191,7 @@ final class SnapshotCommands {
         Selection selection = target.selection();
         ScheduleSettings settings =
                 options.change().ofSnapshots(schedules().current(selection), keep);
-        session.print(schedules().set(selection, settings, warnings));
+        session.print(schedules().set(selection, settings, session.warnings()));
     }
 
     private Schedules schedules() {
@@ -285,10 +270,8 @@ final class SnapshotCommands {
                         .createClone(
                                 of, name, size.map(ByteSize::bytes).orElse(0L), parent.policy());
         session.print(VolumeReport.of(clone, NbdUris.ask(session)));
-        new Warnings(session, err)
-                .succeededWith(
-                        Stream.concat(omissions.stream(), InitialCopies.warning(clone).stream())
-                                .toList());
+        omissions.forEach(session.warnings());
+        InitialCopies.warning(clone).ifPresent(session.warnings());
     }
 
     @Command(
@@ -354,14 +337,18 @@ final class SnapshotCommands {
                     "volume '" + name.volume() + "' was not reverted: the answer was not yes");
         }
         SnapshotRevert revert =
-                new SnapshotRevert(session, CopyProgress.onTerminal(session, err), warnings);
+                new SnapshotRevert(
+                        session,
+                        CopyProgress.onTerminal(session, session.err()),
+                        session.warnings());
         RevertReport done =
-                session.apiJobs(err, warnings)
+                session.apiJobs()
                         .map(jobs -> jobs.revert(name))
                         .orElseGet(() -> revert.run(name, RewriteRequest.once(), force));
         session.print(
-                deletePrevious ? SnapshotRevert.deletePrevious(session, done, warnings) : done);
-        warnings.succeeded();
+                deletePrevious
+                        ? SnapshotRevert.deletePrevious(session, done, session.warnings())
+                        : done);
     }
 
     @Command(

@@ -6,12 +6,9 @@ import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SourceStatus;
 import io.ashlar.ops.action.source.LiveImport;
 import io.ashlar.ops.action.source.VolumeSources;
-import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.SourcesReport;
-import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,14 +23,10 @@ import picocli.CommandLine.Parameters;
 final class SourceCommands {
 
     private final Session session;
-    private final PrintWriter err;
-    private final Warnings warnings;
     private final VolumeSources sources;
 
-    SourceCommands(Session session, PrintWriter err) {
+    SourceCommands(Session session) {
         this.session = session;
-        this.err = err;
-        this.warnings = new Warnings(session, err);
         this.sources = new VolumeSources(session);
     }
 
@@ -51,7 +44,7 @@ final class SourceCommands {
             description =
                     "Waits until a volume has copied all data of its source. It fails if data was skipped or abandoned.")
     void await(@Parameters(paramLabel = "VOLUME") String name) {
-        sources.awaitCopy(name, session.newWait(), CopyProgress.of(session, err));
+        sources.awaitCopy(name, session.newWait(), session.progress());
         session.print(new DoneReport("copied", name));
     }
 
@@ -74,10 +67,9 @@ final class SourceCommands {
                     "a live import needs an NBD address, and an instant restore needs a store");
         }
         address.ifPresentOrElse(
-                next -> new LiveImport(session, warnings).move(source, next),
-                () -> sources.moveToStore(source, store.access(session), warnings));
+                next -> new LiveImport(session, session.warnings()).move(source, next),
+                () -> sources.moveToStore(source, store.access(session), session.warnings()));
         session.print(new DoneReport("moved", name));
-        warnings.succeeded();
     }
 
     @Command(
@@ -103,8 +95,7 @@ final class SourceCommands {
         if (!accepted) {
             throw new StorageException(ErrorCode.INVALID, "add --accept-zeros");
         }
-        sources.abandon(name, warnings);
+        sources.abandon(name, session.warnings());
         session.print(new DoneReport("abandoned", name));
-        warnings.succeeded();
     }
 }

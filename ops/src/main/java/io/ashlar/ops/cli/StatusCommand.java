@@ -59,7 +59,7 @@ final class StatusCommand implements Runnable {
     @Override
     public void run() {
         GroupProbe probe = GroupProbe.start(session);
-        State state = probe.withClient(State::ask);
+        State state = State.ask(session);
         Answer.Status status = state.status();
         List<PeerState> peers = probe.peers(PEER_TIMEOUT);
         StatusReport report =

@@ -10,11 +10,9 @@ import io.ashlar.ops.backup.BackupKey;
 import io.ashlar.ops.backup.RecoveryKit;
 import io.ashlar.ops.backup.StoreDefinition;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.StoreReport;
 import io.ashlar.ops.report.StoresReport;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -38,17 +36,15 @@ final class StoreCommands {
             "Where to write the recovery kit (default: NAME-recovery-kit.txt). No file is overwritten.";
 
     private final Session session;
-    private final Warnings warnings;
     private final NamedStores stores;
     private final StoreRegistration registration;
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    StoreCommands(Session session, PrintWriter err) {
+    StoreCommands(Session session) {
         this.session = session;
-        this.warnings = new Warnings(session, err);
         this.stores = new NamedStores(session);
-        this.registration = new StoreRegistration(session, warnings);
+        this.registration = new StoreRegistration(session, session.warnings());
     }
 
     @Command(
@@ -170,7 +166,6 @@ final class StoreCommands {
                         row,
                         store.bucket(),
                         Optional.of(StoreLocation.absolute(kit)).filter(_ -> saveKit)));
-        warnings.succeeded();
     }
 
     private static Path kitPath(String name, String suffix) {

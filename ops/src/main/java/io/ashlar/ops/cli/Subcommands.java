@@ -45,28 +45,29 @@ final class Subcommands {
             DevClusters devClusters,
             PrintWriter out,
             PrintWriter err) {
+        session.err(err);
         Map<String, Supplier<Object>> all = new LinkedHashMap<>();
-        all.put("volume", () -> new VolumeCommands(session, err));
-        all.put("snapshot", () -> new SnapshotCommands(session, err, Confirmation.onTerminal()));
-        all.put("backup", () -> new BackupCommands(session, err, Confirmation.onTerminal()));
-        all.put("store", () -> new StoreCommands(session, err));
+        all.put("volume", () -> new VolumeCommands(session));
+        all.put("snapshot", () -> new SnapshotCommands(session, Confirmation.onTerminal()));
+        all.put("backup", () -> new BackupCommands(session, Confirmation.onTerminal()));
+        all.put("store", () -> new StoreCommands(session));
         all.put("replication", () -> new ReplicationCommands(session));
         all.put("remote", () -> new RemoteCommands(session));
-        all.put("source", () -> new SourceCommands(session, err));
-        all.put("rewrite", () -> new RewriteCommands(session, err));
+        all.put("source", () -> new SourceCommands(session));
+        all.put("rewrite", () -> new RewriteCommands(session));
         all.put("hold", () -> new HoldCommands(session));
-        all.put("bench", () -> new BenchCommand(session, err));
+        all.put("bench", () -> new BenchCommand(session));
         all.put("mount", () -> new MountCommand(session));
         all.put("unmount", () -> new UnmountCommand(session));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));
         all.put("server", () -> new ServerCommand(session));
-        all.put("cluster", () -> new ClusterCommands(session, err));
+        all.put("cluster", () -> new ClusterCommands(session));
         all.put("status", () -> new StatusCommand(session));
         all.put("explain", () -> new ExplainCommand(session));
         all.put("doctor", () -> new DoctorCommand(session));
         all.put("support-bundle", () -> new SupportBundleCommand(session, environment));
-        all.put("resume", () -> new ResumeCommand(session, err, Confirmation.onTerminal()));
+        all.put("resume", () -> new ResumeCommand(session, Confirmation.onTerminal()));
         all.put("events", () -> new EventsCommand(session));
         all.put("notify", () -> new NotifyCommands(session));
         all.put("top", () -> new TopCommand(session));
@@ -77,20 +78,20 @@ final class Subcommands {
         all.put("csi", () -> new CsiCommand(session));
         all.put("csi-failover", () -> new CsiFailoverCommand(session));
         all.put("csi-share", CsiShareCommand::new);
-        all.put("device", () -> new DeviceCommands(session, err));
-        all.put("machine", () -> new MachineCommands(session, err));
+        all.put("device", () -> new DeviceCommands(session));
+        all.put("machine", () -> new MachineCommands(session));
         all.put("agent", () -> new AgentCommand(session));
         all.put("mirror", () -> new MirrorCommands(session));
         all.put("balance", () -> new BalanceCommand(session));
         all.put("settings", () -> new SettingsCommand(session));
-        all.put("token", () -> new TokenCommands(session, err));
-        all.put("host-key", () -> new HostKeyCommands(session, err));
-        all.put("metadata", () -> new MetadataCommand(session, err));
+        all.put("token", () -> new TokenCommands(session));
+        all.put("host-key", () -> new HostKeyCommands(session));
+        all.put("metadata", () -> new MetadataCommand(session));
         all.put("runner", () -> new RunnerCommand(session));
-        all.put("init", () -> new InitCommand(session, err));
-        all.put("join", () -> new JoinCommand(session, err));
+        all.put("init", () -> new InitCommand(session));
+        all.put("join", () -> new JoinCommand(session));
         all.put("dev", () -> new DevCommand(session, devClusters, out));
-        all.put("train", () -> new TrainCommand(session, err));
+        all.put("train", () -> new TrainCommand(session));
         all.put("config", () -> new ConfigCommands(session));
         all.put("login", () -> new LoginCommand(session, environment));
         all.put("logout", () -> new LogoutCommand(session, environment));
@@ -112,7 +113,7 @@ final class Subcommands {
         all.forEach((name, factory) -> {
             CommandLine command = new CommandLine(factory.get());
             if (!command.getCommandSpec().isAddMethodSubcommands() && !runsDaemon) {
-                addChildren(command, second, session, err);
+                addChildren(command, second, session);
             }
             WaitOptions.addTo(command);
             ashlar.addSubcommand(command);
@@ -123,13 +124,12 @@ final class Subcommands {
     }
 
     /** Adds the subcommand of this name to a command, or all if it has no such subcommand. */
-    private static void addChildren(
-            CommandLine parent, String name, Session session, PrintWriter err) {
+    private static void addChildren(CommandLine parent, String name, Session session) {
         List<Object> children =
                 new ArrayList<>(
                         CommandLine.getCommandMethods(parent.getCommand().getClass(), null));
         switch (parent.getCommandName()) {
-            case "backup" -> children.addAll(ScheduledBackupCommands.all(session, err));
+            case "backup" -> children.addAll(ScheduledBackupCommands.all(session));
             case "server" -> children.add(new MaintenanceCommands(session));
             default -> {}
         }

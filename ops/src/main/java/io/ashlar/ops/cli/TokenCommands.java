@@ -14,10 +14,8 @@ import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.ops.action.Tokens;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.TokensReport;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,19 +29,9 @@ import picocli.CommandLine.Parameters;
         name = "token",
         addMethodSubcommands = false,
         description = "Creates, lists, renews and revokes tokens for the management API.")
-final class TokenCommands {
+record TokenCommands(Session session) {
 
     private static final int MAX_URLS = 3;
-
-    private final Session session;
-    private final PrintWriter err;
-    private final Warnings warnings;
-
-    TokenCommands(Session session, PrintWriter err) {
-        this.session = session;
-        this.err = err;
-        this.warnings = new Warnings(session, err);
-    }
 
     @Command(
             name = "create",
@@ -135,10 +123,8 @@ final class TokenCommands {
         if (lifetime.isEmpty() && role != Role.ADMIN && !created.token().renews()) {
             startRenewal(name);
         }
-        warnings.succeeded();
         session.print(TokensReport.Created.of(created.token(), created.secret()));
-        usage.filter(_ -> session.format() == OutputFormat.TEXT)
-                .ifPresent(command -> err.println("Use it with: " + command));
+        usage.ifPresent(command -> session.remark("Use it with: " + command));
     }
 
     /** A failure is only a warning, because the token exists and its secret must be printed. */
@@ -146,9 +132,10 @@ final class TokenCommands {
         try {
             var _ = new Tokens(session).renew(name, true);
         } catch (StorageException e) {
-            warnings.accept(
-                    "the token does not renew itself yet (%s): run 'ashlar token renew %s' later"
-                            .formatted(e.getMessage(), name));
+            session.warnings()
+                    .accept(
+                            "the token does not renew itself yet (%s): run 'ashlar token renew %s' later"
+                                    .formatted(e.getMessage(), name));
         }
     }
 

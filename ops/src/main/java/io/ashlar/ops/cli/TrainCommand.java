@@ -19,7 +19,6 @@ import io.ashlar.ops.daemon.EmbeddedCluster;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -54,10 +53,8 @@ final class TrainCommand implements Runnable {
     private static final int BLOCKS = 256;
 
     private final Session session;
-    private final PrintWriter err;
 
-    TrainCommand(Session session, PrintWriter err) {
-        this.err = err;
+    TrainCommand(Session session) {
         this.session = session;
     }
 
@@ -79,7 +76,9 @@ final class TrainCommand implements Runnable {
                         VolumeReport.of(ask(new ShowVolume(VOLUME), Answer.Volume.class).view()));
                 serve(cluster);
                 session.print(StatusReport.of(ask(new ShowStatus(), Answer.Status.class)));
-                new AotDaemonTraining(directory, cluster.group().getLast().port() + 1, err).run();
+                new AotDaemonTraining(
+                                directory, cluster.group().getLast().port() + 1, session.err())
+                        .run();
             } finally {
                 FileTree.delete(directory);
             }

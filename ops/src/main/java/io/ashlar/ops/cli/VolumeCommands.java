@@ -13,14 +13,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query.ReadVolume;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
-import io.ashlar.metadata.model.HostPaths;
-import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
@@ -28,7 +24,6 @@ import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.rewrite.VolumeRewrite;
 import io.ashlar.ops.action.server.MirrorMoves;
 import io.ashlar.ops.action.snapshot.StableRead;
@@ -52,21 +47,14 @@ import io.ashlar.ops.action.volume.VolumePublication;
 import io.ashlar.ops.action.volume.VolumeRename;
 import io.ashlar.ops.action.volume.VolumeSettingsChange;
 import io.ashlar.ops.cli.image.ImageTransfer;
-import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.Terminal;
-import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.csi.Driver;
-import io.ashlar.ops.explain.Conditions;
-import io.ashlar.ops.report.ClientReport;
 import io.ashlar.ops.report.DoneReport;
-import io.ashlar.ops.report.DrillsReport;
 import io.ashlar.ops.report.EtagReport;
 import io.ashlar.ops.report.FlattenReport;
-import io.ashlar.ops.report.HostPathsReport;
-import io.ashlar.ops.report.HostPublicationReport;
 import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.LabelsReport;
 import io.ashlar.ops.report.NbdUris;
@@ -79,7 +67,6 @@ import io.ashlar.ops.report.SourceStartReport;
 import io.ashlar.ops.report.VolumesReport;
 import io.ashlar.ops.report.VolumeReport;
 import io.ashlar.ops.report.VolumesReport;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
@@ -88,7 +75,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,15 +86,7 @@ import picocli.CommandLine.Parameters;
         name = "volume",
         addMethodSubcommands = false,
         description = "Creates, lists, changes and deletes volumes.")
-final class VolumeCommands {
-
-    private final Session session;
-    private final PrintWriter progress;
-
-    VolumeCommands(Session session, PrintWriter progress) {
-        this.session = session;
-        this.progress = progress;
-    }
+record VolumeCommands(Session session) {
 
     @Command(name = "create", description = "Creates an empty volume.")
     void create(
@@ -162,10 +140,8 @@ final class VolumeCommands {
 
     private void printNew(VolumeView view, List<String> omissions) {
         session.print(VolumeReport.of(view, NbdUris.ask(session)));
-        new Warnings(session, progress)
-                .succeededWith(
-                        Stream.concat(omissions.stream(), InitialCopies.warning(view).stream())
-                                .toList());
+        omissions.forEach(session.warnings());
+        InitialCopies.warning(view).ifPresent(session.warnings());
     }
 
     @Command(
@@ -319,12 +295,9 @@ final class VolumeCommands {
                                     "Also finds a deleted volume that is kept for the undelete period, its snapshots or their clones.")
                     boolean deleted) {
 
-        session.print(VolumeDetailsReport.ask(session, new VolumeRename(session).show(name, deleted)));
+        session.print(
+                VolumeDetailsReport.ask(session, new VolumeRename(session).show(name, deleted)));
     }
-
-
-
-
 
     @Command(
             name = "etag",
@@ -404,8 +377,9 @@ final class VolumeCommands {
         // Read first, so that a failure of this query is not taken for a failed rename.
         VolumeRename rename = new VolumeRename(condition.on(session, name));
         VolumeRow before = rename.show(name, false).volume();
-Answer.Jobs backups = session.ask(new Query.ListJobs(List.of(before.id())), Answer.Jobs.class);
-session.print(RenameReport.of(before, backups, rename.run(name, newName, force).volume()));
+        Answer.Jobs backups =
+                session.ask(new Query.ListJobs(List.of(before.id())), Answer.Jobs.class);
+        session.print(RenameReport.of(before, backups, rename.run(name, newName, force).volume()));
     }
 
     @Command(
@@ -440,8 +414,7 @@ session.print(RenameReport.of(before, backups, rename.run(name, newName, force).
         VolumeFlatten flatten = new VolumeFlatten(session, name);
         VolumeView view =
                 wait.enabled()
-                        ? flatten.run(
-                                Optional.of(wait.timeout()), CopyProgress.of(session, progress))
+                        ? flatten.run(Optional.of(wait.timeout()), session.progress())
                         : flatten.start();
         session.print(FlattenReport.of(view));
     }
@@ -583,13 +556,12 @@ session.print(RenameReport.of(before, backups, rename.run(name, newName, force).
                             })
                     Optional<String> format,
             @Mixin OverwriteOptions options) {
-        Warnings warnings = new Warnings(session, progress);
         Optional<LiveImport.Target> target = live.target(name, format);
         if (target.isPresent()) {
             long startNanos = System.nanoTime();
-            new LiveImport(session, warnings).run(UUID.randomUUID(), source, target.get());
+            new LiveImport(session, session.warnings())
+                    .run(UUID.randomUUID(), source, target.get());
             session.print(SourceStartReport.since(startNanos, name, source));
-            warnings.succeeded();
             return;
         }
         session.print(
@@ -597,9 +569,9 @@ session.print(RenameReport.of(before, backups, rename.run(name, newName, force).
                         .importFrom(
                                 Path.of(source),
                                 format,
-                                new VolumeRewrite(session, session.volume(name).volume(), warnings),
+                                new VolumeRewrite(
+                                        session, session.volume(name).volume(), session.warnings()),
                                 options.policy()));
-        warnings.succeeded();
     }
 
     @LongRunning(until = "the image is written", local = true)
@@ -618,19 +590,17 @@ session.print(RenameReport.of(before, backups, rename.run(name, newName, force).
                                     "The image's format: raw, qcow2 or any other that qemu-img writes "
                                             + "(default: ${DEFAULT-VALUE}).")
                     String format) {
-        Warnings warnings = new Warnings(session, progress);
         ImageTransfer transfer =
                 transfer(
                         session.volumeOrRetained(
                                 SnapshotName.of(name).map(SnapshotName::volume).orElse(name)));
         session.print(
-                new StableRead(session, "export", warnings)
+                new StableRead(session, "export", session.warnings())
                         .run(name, snapshot -> transfer.exportTo(snapshot, file, format)));
-        warnings.succeeded();
     }
 
     private ImageTransfer transfer(VolumeView view) {
-        return new ImageTransfer(view, session, () -> CopyProgress.of(session, progress));
+        return new ImageTransfer(view, session, session::progress);
     }
 
     @Command(
@@ -689,17 +659,15 @@ session.print(RenameReport.of(before, backups, rename.run(name, newName, force).
                             description =
                                     "With --accept-loss: also promotes a mirror that is missing, was never copied completely, or is from before a flatten. The blocks that it lacks read as zeros.")
                     boolean acceptZeros) {
-        Warnings warnings = new Warnings(session, progress);
 
         VolumeOverride override = new VolumeOverride(session, name, mirror);
-        override.replica().ifPresent(warnings);
+        override.replica().ifPresent(session.warnings());
         if (!accept) {
-            override.defect().ifPresent(warnings);
+            override.defect().ifPresent(session.warnings());
         }
         OverrideReport report =
                 accept ? override.accept(operator, reason, acceptZeros) : override.explain();
         session.print(report);
-        warnings.succeeded();
         return report.done() ? 0 : 1;
     }
 
@@ -744,16 +712,14 @@ session.print(RenameReport.of(before, backups, rename.run(name, newName, force).
         }
         DeleteVolume command =
                 new DeleteVolume(name, force, snapshots, keepSnapshots, Optional.empty(), purge);
-        Warnings warnings = new Warnings(session, progress);
 
         MetadataClient conditional = condition.on(session, name);
         // The API runs the whole action, which may have to open a backup store.
         if (session.api().isPresent()) {
             conditional.submit(command, Answer.Done.class);
         } else {
-            new VolumeDeletion(conditional, session::tls).run(command, warnings);
+            new VolumeDeletion(conditional, session::tls).run(command, session.warnings());
         }
-        warnings.succeeded();
         session.print(new DoneReport("deleted", name));
         if (!purge && session.format() == OutputFormat.TEXT) {
             sayWhatIsKept(name);
@@ -766,15 +732,19 @@ session.print(RenameReport.of(before, backups, rename.run(name, newName, force).
                     .list(name + "~").stream()
                             .max(Comparator.comparingLong(RecoverableVolume::deletedMillis))
                             .ifPresent(kept ->
-                                    progress.printf(
-                                            "%1$s can be undeleted until %2$s; 'ashlar volume purge %1$s' frees its space now%n",
-                                            kept.reference(),
-                                            Instant.ofEpochSecond(kept.expiresMillis() / 1000)));
+                                    session.err()
+                                            .printf(
+                                                    "%1$s can be undeleted until %2$s; 'ashlar volume purge %1$s' frees its space now%n",
+                                                    kept.reference(),
+                                                    Instant.ofEpochSecond(
+                                                            kept.expiresMillis() / 1000)));
         } catch (StorageException e) {
-            progress.println(
-                    "see 'ashlar volume list --deleted' for what is kept: " + e.getMessage());
+            session.err()
+                    .println(
+                            "see 'ashlar volume list --deleted' for what is kept: "
+                                    + e.getMessage());
         }
-        progress.flush();
+        session.err().flush();
     }
 
     @Command(
@@ -792,13 +762,12 @@ session.print(RenameReport.of(before, backups, rename.run(name, newName, force).
         RecoverableVolumes deleted = new RecoverableVolumes(session);
         RecoverableVolume found = deleted.get(name);
         VolumeRow volume = deleted.undelete(found, newName.orElse(found.row().name())).volume();
-        Warnings warnings = new Warnings(session, progress);
         RewriteRow.describe(volume)
                 .ifPresent(what ->
-                        warnings.accept(
-                                "the %s was interrupted: finish or undo it, see 'ashlar rewrite list'"
-                                        .formatted(what)));
-        warnings.succeeded();
+                        session.warnings()
+                                .accept(
+                                        "the %s was interrupted: finish or undo it, see 'ashlar rewrite list'"
+                                                .formatted(what)));
         session.print(new DoneReport("undeleted", volume.name()));
     }
 

@@ -41,8 +41,8 @@ final class AnonymousApi {
 
     private static final int MAX_CACHED = 16;
 
-/** A request may read all volumes, so only this many run at the same time. */
-private static final int MAX_RUNNING = 4;
+    /** A request may read all volumes, so only this many run at the same time. */
+    private static final int MAX_RUNNING = 4;
 
     private record Result(int status, Content content) {
         static Result of(Response response) {

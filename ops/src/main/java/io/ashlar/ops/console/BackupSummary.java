@@ -27,7 +27,7 @@ record BackupSummary(
     private static final int NAMED = 3;
 
     static Scanned read(MetadataClient metadata) {
-        Answer.Jobs all = jobs(metadata, List.of());
+        Answer.Jobs all = metadata.ask(new Query.ListJobs(List.of()), Answer.Jobs.class);
         long now = all.nowMillis() == 0 ? System.currentTimeMillis() : all.nowMillis();
         Predicate<JobRow> fails = job -> job.overdue(now) || !job.state().failure().isEmpty();
         List<JobRow> shown =
@@ -49,10 +49,5 @@ record BackupSummary(
                         all.jobs().size(),
                         all.jobs().stream().filter(fails).count());
         return Scanned.json(summary, summary.total + (long) Scanned.ROWS_PER_LOOKUP * names.size());
-    }
-
-    /** Lists the jobs of these volumes, or all jobs. */
-    static Answer.Jobs jobs(MetadataClient metadata, List<VolumeId> volumes) {
-        return metadata.ask(new Query.ListJobs(volumes), Answer.Jobs.class);
     }
 }

@@ -13,8 +13,6 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.PeerState;
-import io.ashlar.ops.action.SpaceQueries;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.explain.ClusterTables;
 import io.ashlar.ops.explain.Explanation;
 import io.ashlar.ops.explain.Overview;
@@ -22,7 +20,6 @@ import io.ashlar.ops.explain.VolumeDiagnosis;
 import io.ashlar.ops.report.EventsReport;
 import io.ashlar.ops.report.ExplainReport;
 import io.ashlar.ops.json.Json;
-import io.ashlar.ops.report.NbdUris;
 import io.ashlar.ops.report.OutagesReport;
 import io.ashlar.ops.report.ServersReport;
 import io.ashlar.ops.report.StatusReport;
@@ -33,7 +30,6 @@ import io.ashlar.ops.report.VolumeSpaceReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -48,8 +44,6 @@ public final class ClusterWatch {
 
     /** The number of volumes whose details are cached. */
     private static final int MAX_CACHED = 16;
-
-
 
     /** The result of one refresh, with its serialized form. */
     private record View(State state, Content shown, Optional<ClusterTables> tables) {}
@@ -89,7 +83,6 @@ public final class ClusterWatch {
     private final RecentQueries<List<VolumeId>, Content> lastBackups;
     private final RecentQueries<Faults, DegradedVolumes> degraded;
 
-
     // Each of these is written by only one query at a time.
     private volatile View last;
 
@@ -120,7 +113,7 @@ public final class ClusterWatch {
         this.details =
                 new RecentQueries<>(
                         MAX_CACHED, name -> new CachedQuery<>(() -> askFor(name), clock));
-        
+
         this.lastBackups =
                 new RecentQueries<>(
                         MAX_CACHED, ids -> new CachedQuery<>(() -> readLastBackups(ids), clock));
@@ -145,14 +138,10 @@ public final class ClusterWatch {
         return latest.get().shown;
     }
 
-    /**
-     * The JSON of a {@link VolumesReport} with all volumes. Its memory grows with their number.
-     */
+    /** The JSON of a {@link VolumesReport} with all volumes. Its memory grows with their number. */
     Content volumes() {
         return allVolumes.get();
     }
-
-
 
     /** The JSON of a {@link BackupSummary}. */
     Content backups() {
@@ -175,8 +164,17 @@ public final class ClusterWatch {
     }
 
     private Content readLastBackups(List<VolumeId> volumes) {
-        return Content.json(Json.line(metadata.ask(new Query.ListJobs(volumes), Answer.Jobs.class).backups().stream()
- .collect(Collectors.toMap(row -> row.volume().value(), BackupRow::atMillis, Math::max))));
+        return Content.json(
+                Json.line(
+                        metadata
+                                .ask(new Query.ListJobs(volumes), Answer.Jobs.class)
+                                .backups()
+                                .stream()
+                                .collect(
+                                        Collectors.toMap(
+                                                row -> row.volume().value(),
+                                                BackupRow::atMillis,
+                                                Math::max))));
     }
 
     private Content listAll() {
@@ -184,15 +182,12 @@ public final class ClusterWatch {
             listed =
                     Content.json(
                             Json.line(
-                                    VolumesReport.ask(
-                                            metadata, metadata.volumePages().all(true))));
+                                    VolumesReport.ask(metadata, metadata.volumePages().all(true))));
         } catch (StorageException _) {
             // The previous list stays, and the state reports the failure.
         }
         return listed;
     }
-
-
 
     private DegradedVolumes findDegraded(Faults known) {
         return known.degraded || known.waiting
@@ -216,12 +211,10 @@ public final class ClusterWatch {
     }
 
     private View refresh() {
-        Answer.Status status =
-                metadata.ask(new Query.ShowStatus(), Answer.Status.class);
-        Answer.Servers servers =
-                metadata.ask(new Query.ListServers(true), Answer.Servers.class);
+        Answer.Status status = metadata.ask(new Query.ShowStatus(), Answer.Status.class);
+        Answer.Servers servers = metadata.ask(new Query.ListServers(true), Answer.Servers.class);
         Faults now = Faults.of(status, servers);
-        
+
         waiting = DegradedVolumes.waiting(status);
         DegradedVolumes found = degraded.get(now);
         Overview overview = Overview.of(metadata, peers, status, servers, found);

@@ -24,9 +24,9 @@ public final class ConsoleSite {
     private static final Pattern FILE = Pattern.compile("/((?:[a-z]+/)*[a-z]+\\.(js|css|svg))");
 
     /** The most volumes whose last backups one request reads. */
-static final int MAX_IDS = 200;
+    static final int MAX_IDS = 200;
 
-private static final String HTML = "text/html; charset=utf-8";
+    private static final String HTML = "text/html; charset=utf-8";
 
     /**
      * The headers of every response. They allow only the page's own scripts to run, even if a
@@ -106,7 +106,7 @@ private static final String HTML = "text/html; charset=utf-8";
             case "/state.json" -> Optional.of(watch.state());
             case "/backups.json" -> Optional.of(watch.backups());
             case "/snapshots.json" -> Optional.of(watch.snapshots());
-            
+
             case String ids when ids.startsWith("/last-backups/") ->
                     volumeIds(ids.substring("/last-backups/".length())).map(watch::lastBackups);
             case String volume when volume.startsWith("/volume/") ->

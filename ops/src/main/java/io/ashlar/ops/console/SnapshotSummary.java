@@ -38,12 +38,14 @@ record SnapshotSummary(List<SnapshotsReport.Snapshot> newest, long total) {
             Query query = new Query.ListSnapshots("", after, SnapshotPages.PAGE);
             List<SnapshotRow> page = metadata.ask(query, Answer.Snapshots.class).snapshots();
             more = page.size() == SnapshotPages.PAGE;
-total += page.size();
-for (SnapshotRow row : page) {
-after = Optional.of(row.key());
-newest.add(row);
-if (newest.size() > SHOWN) { newest.pollLast(); }
-}
+            total += page.size();
+            for (SnapshotRow row : page) {
+                after = Optional.of(row.key());
+                newest.add(row);
+                if (newest.size() > SHOWN) {
+                    newest.pollLast();
+                }
+            }
         }
         Map<VolumeId, String> names =
                 metadata.names(newest.stream().map(SnapshotRow::volume).toList());

@@ -2,11 +2,9 @@ package io.ashlar.ops.report;
 
 import io.ashlar.metadata.api.MetadataClient;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.AttachedClient;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +21,8 @@ public record ClientReport(
         @JsonPropertyDescription("`nbd` or `nvme`.") String protocol,
         @JsonPropertyDescription("The servers to which it is connected.") List<String> servers) {
 
-
-
     /**
-     * Asks the leader for the clients of some volumes. 
+     * Asks the leader for the clients of some volumes.
      *
      * @return the clients of each volume; empty if it has none that is known, and some server has
      *     not reported
@@ -35,10 +31,11 @@ public record ClientReport(
             MetadataClient metadata, List<VolumeId> volumes) {
         Answer.Clients answer = metadata.ask(new Query.ListClients(volumes), Answer.Clients.class);
         Map<VolumeId, List<AttachedClient>> byVolume =
-                answer.clients().stream()
-                        .collect(Collectors.groupingBy(AttachedClient::volume));
+                answer.clients().stream().collect(Collectors.groupingBy(AttachedClient::volume));
         return volume ->
-                answer.complete() || byVolume.containsKey(volume) ? Optional.of(merge(byVolume.getOrDefault(volume, List.of()))) : Optional.empty();
+                answer.complete() || byVolume.containsKey(volume)
+                        ? Optional.of(merge(byVolume.getOrDefault(volume, List.of())))
+                        : Optional.empty();
     }
 
     /** Hides the NVMe hosts' NQNs and paths. An NQN is all that a host without a key must know. */

@@ -6,9 +6,7 @@ import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * A publication to an NVMe host.
@@ -17,12 +15,6 @@ import java.util.stream.Collectors;
  */
 public record HostPublicationReport(@JsonUnwrapped NvmeReport target, boolean requireAuth)
         implements Report {
-
-
-
-
-
-
 
     /** Describes a publication of this volume or of one of its snapshots. */
     public static HostPublicationReport of(NvmeReport target, VolumeView view) {

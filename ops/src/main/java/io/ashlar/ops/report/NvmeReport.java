@@ -54,15 +54,20 @@ public record NvmeReport(
     }
 
     /** Describes all publications of a volume and its snapshots to NVMe hosts. */
-public static List<NvmeReport> ask(MetadataClient metadata, VolumeView view) {
-    if (view.volume().publications().hosts().isEmpty() && view.snapshots().stream().allMatch(row -> row.publications().rows().isEmpty())) {
-        return List.of();
+    public static List<NvmeReport> ask(MetadataClient metadata, VolumeView view) {
+        if (view.volume().publications().hosts().isEmpty()
+                && view.snapshots().stream().allMatch(row -> row.publications().rows().isEmpty())) {
+            return List.of();
+        }
+        return of(
+                metadata.clusterId(),
+                view,
+                metadata.ask(new Query.ListServers(), Answer.Servers.class).servers(),
+                metadata.ask(new Query.ReadIdentity(view.volume().id()), Answer.Identity.class)
+                        .adopted());
     }
-    return of(metadata.clusterId(), view, metadata.ask(new Query.ListServers(), Answer.Servers.class).servers(),
-        metadata.ask(new Query.ReadIdentity(view.volume().id()), Answer.Identity.class).adopted());
-}
 
-/** Describes the publications of a volume that may have adopted an identity. */
+    /** Describes the publications of a volume that may have adopted an identity. */
     public static List<NvmeReport> of(
             ClusterId cluster,
             VolumeView view,

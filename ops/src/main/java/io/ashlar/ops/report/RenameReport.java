@@ -33,8 +33,7 @@ public record RenameReport(
                                             name,
                                             name)));
         }
-        if (!oldName.equals(name)
-                && (!backups.backups().isEmpty() || !backups.jobs().isEmpty())) {
+        if (!oldName.equals(name) && (!backups.backups().isEmpty() || !backups.jobs().isEmpty())) {
             problems.add(
                     new Warning(
                             "backups",

@@ -181,8 +181,8 @@ public record SpaceReport(
     }
 
     /** Asks the leader for the totals and a page of the largest volumes. */
-public static SpaceReport ask(MetadataClient metadata, Query.ShowUsage query) {
-Answer.SpaceUsage answer = metadata.ask(query, Answer.SpaceUsage.class);
+    public static SpaceReport ask(MetadataClient metadata, Query.ShowUsage query) {
+        Answer.SpaceUsage answer = metadata.ask(query, Answer.SpaceUsage.class);
         return new SpaceReport(
                 answer.classes().stream().map(ClassSpace::of).toList(),
                 answer.prefixes().stream().map(PrefixSpace::of).toList(),

@@ -23,8 +23,14 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
  * @param settings the settings that are not in the volume's row
  * @param recoverable whether it is deleted, and can be undeleted
  */
-public record VolumeDetailsReport(@JsonUnwrapped Report volume, List<Required> authRequired, Optional<VolumeSpaceReport> space,
-        Optional<List<ClientReport>> clients, @JsonIgnore VolumeSettings settings, boolean recoverable) implements Report {
+public record VolumeDetailsReport(
+        @JsonUnwrapped Report volume,
+        List<Required> authRequired,
+        Optional<VolumeSpaceReport> space,
+        Optional<List<ClientReport>> clients,
+        @JsonIgnore VolumeSettings settings,
+        boolean recoverable)
+        implements Report {
 
     /** A publication whose host must authenticate. */
     public record Required(String name, String host) {}
@@ -33,14 +39,24 @@ public record VolumeDetailsReport(@JsonUnwrapped Report volume, List<Required> a
     public static VolumeDetailsReport ask(MetadataClient metadata, VolumeView view) {
         VolumeId id = view.volume().id();
         VolumeReport volume = VolumeReport.ask(metadata, view);
-        List<HostPaths> paths = Conditions.ofHosts(metadata::ask, view);
-        Report withPaths = new HostPathsReport.Appended(volume, volume.nvme().stream().map(host -> HostPathsReport.of(host, paths)).toList());
+        List<HostPaths> paths = Conditions.ofHosts(metadata, view);
+        Report withPaths =
+                new HostPathsReport.Appended(
+                        volume,
+                        volume.nvme().stream()
+                                .map(host -> HostPathsReport.of(host, paths))
+                                .toList());
         return new VolumeDetailsReport(
                 DrillsReport.ofVolume(metadata, view.volume(), withPaths),
-                volume.nvme().stream().filter(host -> HostPublicationReport.of(host, view).requireAuth()).map(host -> new Required(host.name(), host.host())).toList(),
+                volume.nvme().stream()
+                        .filter(host -> HostPublicationReport.of(host, view).requireAuth())
+                        .map(host -> new Required(host.name(), host.host()))
+                        .toList(),
                 VolumeSpaceReport.ask(metadata, id),
                 ClientReport.ask(metadata, List.of(id)).apply(id),
-                VolumeSettings.DEFAULTS.in(VolumeSetting.Storage.TABLE).with(VolumeSettings.parse(metadata.storedSettings(id))),
+                VolumeSettings.DEFAULTS
+                        .in(VolumeSetting.Storage.TABLE)
+                        .with(VolumeSettings.parse(metadata.storedSettings(id))),
                 view.volume().recoverable());
     }
 
@@ -53,11 +69,17 @@ public record VolumeDetailsReport(@JsonUnwrapped Report volume, List<Required> a
     public String text() {
         StringJoiner text = new StringJoiner("\n\n").add(volume.text());
         if (!authRequired.isEmpty()) {
-            text.add(authRequired.stream().map(one -> one.host + " must authenticate for " + one.name).collect(Collectors.joining("\n")));
+            text.add(
+                    authRequired.stream()
+                            .map(one -> one.host + " must authenticate for " + one.name)
+                            .collect(Collectors.joining("\n")));
         }
         space.ifPresent(known -> text.add("space\n" + known.text()));
-        clients.filter(all -> !all.isEmpty()).ifPresent(all -> text.add("attached clients\n" + table(all)));
-        VolumeSettings others = settings.only(settings::isSet).only(setting -> setting != VolumeSetting.DELETE_PROTECTION);
+        clients.filter(all -> !all.isEmpty())
+                .ifPresent(all -> text.add("attached clients\n" + table(all)));
+        VolumeSettings others =
+                settings.only(settings::isSet)
+                        .only(setting -> setting != VolumeSetting.DELETE_PROTECTION);
         if (!others.isEmpty()) {
             text.add("settings: " + others.toOptions());
         }
@@ -72,7 +94,8 @@ public record VolumeDetailsReport(@JsonUnwrapped Report volume, List<Required> a
 
     private static TextTable table(List<ClientReport> clients) {
         TextTable table = new TextTable("CLIENT", "PROTOCOL", "THROUGH");
-        clients.forEach(one -> table.row(one.client(), one.protocol(), String.join(", ", one.servers())));
+        clients.forEach(
+                one -> table.row(one.client(), one.protocol(), String.join(", ", one.servers())));
         return table;
     }
 }

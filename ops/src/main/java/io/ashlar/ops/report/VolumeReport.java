@@ -3,10 +3,8 @@ package io.ashlar.ops.report;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.common.config.ByteSize;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.PublishedName;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
@@ -27,7 +25,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -82,8 +79,6 @@ public record VolumeReport(
         Map<String, String> labels,
         List<String> formerNames)
         implements Report {
-
-
 
     /** A node that may use the volume, and the NBD export name that it attaches. */
     public record Publication(String node, String export, boolean readOnly) {}
@@ -178,19 +173,29 @@ public record VolumeReport(
 
     /** Like {@link #of(VolumeView)}, with the URIs that the servers accept. */
     public static VolumeReport of(VolumeView view, NbdUris uris) {
-    return of(view, uris, Optional.empty(), new Answer.Jobs(List.of(), List.of(), List.of(), 0), List.of());
-}
+        return of(
+                view,
+                uris,
+                Optional.empty(),
+                new Answer.Jobs(List.of(), List.of(), List.of(), 0),
+                List.of());
+    }
 
-/** Also asks for the volume's parent, its backups and its NVMe hosts. */
-public static VolumeReport ask(MetadataClient metadata, VolumeView view) {
-    return of(view, NbdUris.ask(metadata), view.volume().parent().flatMap(origin -> parent(metadata, origin)),
-        metadata.ask(new Query.ListJobs(List.of(view.volume().id())), Answer.Jobs.class), NvmeReport.ask(metadata, view));
-}
+    /** Also asks for the volume's parent, its backups and its NVMe hosts. */
+    public static VolumeReport ask(MetadataClient metadata, VolumeView view) {
+        return of(
+                view,
+                NbdUris.ask(metadata),
+                view.volume().parent().flatMap(origin -> parent(metadata, origin)),
+                metadata.ask(new Query.ListJobs(List.of(view.volume().id())), Answer.Jobs.class),
+                NvmeReport.ask(metadata, view));
+    }
 
-/** A token does not see a parent outside its prefix. */
-private static Optional<String> parent(MetadataClient metadata, Origin origin) {
-    return metadata.findView(new Query.ReadVolume(origin.volume())).map(parent -> name(parent, origin));
-}
+    /** A token does not see a parent outside its prefix. */
+    private static Optional<String> parent(MetadataClient metadata, Origin origin) {
+        return metadata.findView(new Query.ReadVolume(origin.volume()))
+                .map(parent -> name(parent, origin));
+    }
 
     private static String name(VolumeView view, Origin origin) {
         return view.volume().name()
@@ -202,8 +207,13 @@ private static Optional<String> parent(MetadataClient metadata, Origin origin) {
                         .orElseGet(origin.snapshot()::toString);
     }
 
-private static VolumeReport of(VolumeView view, NbdUris uris, Optional<String> origin, Answer.Jobs backups, List<NvmeReport> hosts) {
-VolumeRow volume = view.volume();
+    private static VolumeReport of(
+            VolumeView view,
+            NbdUris uris,
+            Optional<String> origin,
+            Answer.Jobs backups,
+            List<NvmeReport> hosts) {
+        VolumeRow volume = view.volume();
         return new VolumeReport(
                 volume.name(),
                 volume.id().value(),
@@ -216,8 +226,17 @@ VolumeRow volume = view.volume();
                 view.extents().stream().map(VolumeReport::extent).toList(),
                 mirrors(view),
                 SnapshotsReport.of(view, Instant.now()).snapshots(),
-                Limits.of(volume.policy().limits()), origin,
-                volume.policy().key().map(key -> key.master().name()), LastBackup.of(backups), backups.jobs().stream().map(job -> new BackupSchedule(job.task().store(), job.recurrence().every().toString(), job.state().failure())).toList(),
+                Limits.of(volume.policy().limits()),
+                origin,
+                volume.policy().key().map(key -> key.master().name()),
+                LastBackup.of(backups),
+                backups.jobs().stream()
+                        .map(job ->
+                                new BackupSchedule(
+                                        job.task().store(),
+                                        job.recurrence().every().toString(),
+                                        job.state().failure()))
+                        .toList(),
                 volume.policy().deviceClass().map(DeviceClass::name),
                 volume.policy().strictZones(),
                 volume.policy().minCopies(),
@@ -228,22 +247,11 @@ VolumeRow volume = view.volume();
                                         new PublishedName(volume.name(), row.number()).toString(),
                                         row.readOnly()))
                         .toList(),
-                volume.blockBytes(), hosts,
+                volume.blockBytes(),
+                hosts,
                 volume.labels(),
                 volume.formerNames());
     }
-
-
-
-
-
-
-
-
-
-
-
-
 
     private static List<String> uris(VolumeView view, NbdUris uris) {
         return view.servers().values().stream()

@@ -4,7 +4,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Query;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.metadata.model.VolumeUsage;
 import java.util.List;
 import java.util.Optional;
@@ -13,16 +12,21 @@ import java.util.Optional;
 public record VolumeSpaceReport(
         SpaceReport.SpaceUser volume, List<SpaceReport.SnapshotSpace> snapshots) implements Report {
 
+    /** Asks the leader for the space of a volume, if it exists. */
+    public static Optional<VolumeSpaceReport> ask(MetadataClient metadata, VolumeId volume) {
+        return metadata
+                .ask(new Query.ShowVolumeUsage(List.of(volume)), Answer.VolumeUsages.class)
+                .volumes()
+                .stream()
+                .findFirst()
+                .map(VolumeSpaceReport::of);
+    }
 
-
-/** Asks the leader for the space of a volume, if it exists. */
-public static Optional<VolumeSpaceReport> ask(MetadataClient metadata, VolumeId volume) {
-    return metadata.ask(new Query.ShowVolumeUsage(List.of(volume)), Answer.VolumeUsages.class).volumes().stream().findFirst().map(VolumeSpaceReport::of);
-}
-
-private static VolumeSpaceReport of(VolumeUsage usage) {
-    return new VolumeSpaceReport(SpaceReport.SpaceUser.of(usage), usage.snapshots().stream().map(SpaceReport.SnapshotSpace::of).toList());
-}
+    private static VolumeSpaceReport of(VolumeUsage usage) {
+        return new VolumeSpaceReport(
+                SpaceReport.SpaceUser.of(usage),
+                usage.snapshots().stream().map(SpaceReport.SnapshotSpace::of).toList());
+    }
 
     @Override
     public String text() {

@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import java.util.function.Function;
 import io.ashlar.ops.explain.Conditions;
 import io.ashlar.common.id.VolumeId;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Holder;
@@ -13,7 +12,6 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.model.VolumeState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -52,14 +50,16 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
             Optional<Integer> mirrorsInSync,
             Optional<Integer> mirrorsReachable,
             Map<String, String> labels,
-            List<String> formerNames, Optional<String> rewrite, ConditionReport condition, Optional<List<ClientReport>> clients, Optional<LastBackup> lastBackup) {
+            List<String> formerNames,
+            Optional<String> rewrite,
+            ConditionReport condition,
+            Optional<List<ClientReport>> clients,
+            Optional<LastBackup> lastBackup) {
 
-
-
-
-
-/** Adds to the state of the mirrors what it does not show. */
-private String healthText() { return stateText() + condition.source().map(copy -> " (" + copy + ")").orElse(""); }
+        /** Adds to the state of the mirrors what it does not show. */
+        private String healthText() {
+            return stateText() + condition.source().map(copy -> " (" + copy + ")").orElse("");
+        }
 
         private String stateText() {
             String state = mirrorText();
@@ -83,40 +83,63 @@ private String healthText() { return stateText() + condition.source().map(copy -
             return state.equals("healthy") ? note : state + ", " + note;
         }
 
-private String mirrorText() {
-    String state = health.equals("degraded") ? "degraded " + condition.usableMirrors().or(() -> mirrorsReachable).orElse(0) + "/" + mirrors : health;
-    if (rewrite.isEmpty()) { return state; }
-    return health.equals("healthy") ? "rewriting" : state + ", rewriting";
-}
-
-
+        private String mirrorText() {
+            String state =
+                    health.equals("degraded")
+                            ? "degraded "
+                                    + condition.usableMirrors().or(() -> mirrorsReachable).orElse(0)
+                                    + "/"
+                                    + mirrors
+                            : health;
+            if (rewrite.isEmpty()) {
+                return state;
+            }
+            return health.equals("healthy") ? "rewriting" : state + ", rewriting";
+        }
     }
 
-/** Builds the report for listed volumes, and asks for their conditions, clients and backups. */
-public static VolumesReport ask(MetadataClient metadata, Answer.Volumes listed) {
-    Optional<String> next = Optional.of(listed.next()).filter(name -> !name.isEmpty());
-    List<VolumeId> ids = listed.volumes().stream().map(VolumeRow::id).toList();
-    if (ids.isEmpty()) { return new VolumesReport(List.of(), next); }
-    Map<VolumeId, VolumeCondition> conditions = Conditions.of(metadata, ids);
-    Function<VolumeId, Optional<List<ClientReport>>> clients = ClientReport.ask(metadata, ids);
-    Map<VolumeId, LastBackup> backups = LastBackup.byVolume(metadata.ask(new Query.ListJobs(ids), Answer.Jobs.class));
-    List<Volume> volumes = new ArrayList<>();
-    for (VolumeRow row : listed.volumes()) {
-        Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(row.id()));
-        Optional<VolumeHealth> health = condition.map(VolumeCondition::counts).or(() -> listed.healthOf(volumes.size()));
-        int mirrors = row.policy().mirrors();
-        volumes.add(new Volume(row.name(), row.id().value(), row.sizeBytes(), row.extents().size(), mirrors,
-            row.lease().holder().map(Holder::server).map(Object::toString), row.lease().epoch(),
-            health.map(known -> known.state(mirrors).name().toLowerCase(Locale.ROOT)).orElse("unknown"),
-            health.map(VolumeHealth::inSync), health.map(VolumeHealth::reachable), row.labels(), row.formerNames(),
-            Optional.ofNullable(row.labels().get(RewriteRow.LABEL)), ConditionReport.of(condition), clients.apply(row.id()), Optional.ofNullable(backups.get(row.id()))));
+    /** Builds the report for listed volumes, and asks for their conditions, clients and backups. */
+    public static VolumesReport ask(MetadataClient metadata, Answer.Volumes listed) {
+        Optional<String> next = Optional.of(listed.next()).filter(name -> !name.isEmpty());
+        List<VolumeId> ids = listed.volumes().stream().map(VolumeRow::id).toList();
+        if (ids.isEmpty()) {
+            return new VolumesReport(List.of(), next);
+        }
+        Map<VolumeId, VolumeCondition> conditions = Conditions.of(metadata, ids);
+        Function<VolumeId, Optional<List<ClientReport>>> clients = ClientReport.ask(metadata, ids);
+        Map<VolumeId, LastBackup> backups =
+                LastBackup.byVolume(metadata.ask(new Query.ListJobs(ids), Answer.Jobs.class));
+        List<Volume> volumes = new ArrayList<>();
+        for (VolumeRow row : listed.volumes()) {
+            Optional<VolumeCondition> condition = Optional.ofNullable(conditions.get(row.id()));
+            Optional<VolumeHealth> health =
+                    condition
+                            .map(VolumeCondition::counts)
+                            .or(() -> listed.healthOf(volumes.size()));
+            int mirrors = row.policy().mirrors();
+            volumes.add(
+                    new Volume(
+                            row.name(),
+                            row.id().value(),
+                            row.sizeBytes(),
+                            row.extents().size(),
+                            mirrors,
+                            row.lease().holder().map(Holder::server).map(Object::toString),
+                            row.lease().epoch(),
+                            health.map(known ->
+                                            known.state(mirrors).name().toLowerCase(Locale.ROOT))
+                                    .orElse("unknown"),
+                            health.map(VolumeHealth::inSync),
+                            health.map(VolumeHealth::reachable),
+                            row.labels(),
+                            row.formerNames(),
+                            Optional.ofNullable(row.labels().get(RewriteRow.LABEL)),
+                            ConditionReport.of(condition),
+                            clients.apply(row.id()),
+                            Optional.ofNullable(backups.get(row.id()))));
+        }
+        return new VolumesReport(volumes, next);
     }
-    return new VolumesReport(volumes, next);
-}
-
-
-
-
 
     @Override
     public String text() {
@@ -139,17 +162,24 @@ public static VolumesReport ask(MetadataClient metadata, Answer.Volumes listed) 
                         "EPOCH",
                         "HEALTH");
 
-
-
-/** Formats the next page. Only the first page has headings. */
-public String text(VolumesReport page) {
-    for (Volume v : page.volumes) {
-        table.row(v.name, v.id, new ByteSize(v.size), v.extents, v.mirrors, ClientReport.summary(v.clients),
-            v.lastBackup.map(last -> SnapshotsReport.age(last.ageSeconds()) + " ago").orElse(""), v.coordinator.orElse(""), v.epoch, v.healthText());
-    }
-    return table.take();
-}
-
-
+        /** Formats the next page. Only the first page has headings. */
+        public String text(VolumesReport page) {
+            for (Volume v : page.volumes) {
+                table.row(
+                        v.name,
+                        v.id,
+                        new ByteSize(v.size),
+                        v.extents,
+                        v.mirrors,
+                        ClientReport.summary(v.clients),
+                        v.lastBackup
+                                .map(last -> SnapshotsReport.age(last.ageSeconds()) + " ago")
+                                .orElse(""),
+                        v.coordinator.orElse(""),
+                        v.epoch,
+                        v.healthText());
+            }
+            return table.take();
+        }
     }
 }

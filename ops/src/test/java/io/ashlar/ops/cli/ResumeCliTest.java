@@ -50,6 +50,7 @@ class ResumeCliTest extends OnFakeSite {
         StringWriter printed = new StringWriter();
         PrintWriter both = new PrintWriter(printed, true);
         Session session = new Session(InMemoryGroup.of(site), both);
+        session.err(both);
         session.group(List.of(site.address));
         Confirmation terminal =
                 new Confirmation(
@@ -59,7 +60,7 @@ class ResumeCliTest extends OnFakeSite {
                         }));
         assertEquals(
                 code,
-                new CommandLine(new ResumeCommand(session, both, terminal))
+                new CommandLine(new ResumeCommand(session, terminal))
                         .setErr(both)
                         .setExecutionExceptionHandler(new ErrorHandler(session))
                         .execute(),

@@ -220,8 +220,6 @@ class SpaceCliTest extends CommandRunner {
                 "token create t --role volumes --prefix vm --quota-stored 1MiB");
     }
 
-
-
     @Test
     void dfShowsWhatDeletedVolumesHold() {
         reportSizes();

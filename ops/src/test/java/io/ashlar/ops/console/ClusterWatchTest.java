@@ -1,8 +1,6 @@
 package io.ashlar.ops.console;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.ServerId;
@@ -15,12 +13,8 @@ import io.ashlar.ops.report.ExplainReport;
 import io.ashlar.ops.json.Json;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -35,26 +29,17 @@ class ClusterWatchTest {
         return Json.MAPPER.readTree(site.data(path).orElseThrow().bytes(false));
     }
 
-
-
     private void create(int count) {
         for (int i = 0; i < count; i++) {
             cluster.create("volume-" + i, 3);
         }
     }
 
-
-
-
-
-
-
     @Test
     void theSiteHasNoCompleteListAndRefusesMalformedIds() {
         for (String path :
                 List.of(
                         "/volumes.json",
-                        
                         "/last-backups/",
                         "/last-backups/db",
                         "/last-backups/1" + ",1".repeat(ConsoleSite.MAX_IDS))) {
@@ -72,13 +57,12 @@ class ClusterWatchTest {
     @Test
     void aLargeClusterIsListedLessOftenButAtOnceAfterAFault() throws IOException {
         create(2 * CachedQuery.ROWS_PER_SECOND);
-        get("/state.json");
-        
+get("/state.json");
+now.addAndGet(CachedQuery.FRESH_NANOS);
 
         cluster.submit(new Command.ExpireServer(new ServerId("server-1"), 1));
         JsonNode state = get("/state.json").get("cluster");
         assertEquals(2 * CachedQuery.ROWS_PER_SECOND, state.at("/unhealthy/degraded").asInt());
-        
 
         long afterFault = cluster.asked(Query.ListVolumes.class);
         now.addAndGet(CachedQuery.FRESH_NANOS);
@@ -86,7 +70,7 @@ class ClusterWatchTest {
         assertEquals(afterFault, cluster.asked(Query.ListVolumes.class));
         now.addAndGet(CachedQuery.FRESH_NANOS);
         get("/state.json");
-assertEquals(2 * afterFault, cluster.asked(Query.ListVolumes.class));
+        assertEquals(2 * afterFault, cluster.asked(Query.ListVolumes.class));
     }
 
     @Test
@@ -127,7 +111,8 @@ assertEquals(2 * afterFault, cluster.asked(Query.ListVolumes.class));
                 new BackupRow(snapshot.volume(), snapshot.id(), 1, "/backups", "monday", List.of());
         cluster.submit(new Command.RecordBackup(backup, 0, 0));
 
-        String ids = cluster.volume("volume-0").volume().id().value() + "," + snapshot.volume().value();
+        String ids =
+                cluster.volume("volume-0").volume().id().value() + "," + snapshot.volume().value();
 
         assertEquals(
                 "{\"" + snapshot.volume().value() + "\":1}",

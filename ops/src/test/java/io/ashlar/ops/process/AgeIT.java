@@ -219,8 +219,7 @@ class AgeIT {
                 () -> api.send("POST " + path + "/snapshots {'name':'s'}").expect(201),
                 () -> backUp(api, volume));
         api.send("DELETE " + path + "?force=true&snapshots=true").expect(204);
-        RecoverableVolumes deleted =
-                new RecoverableVolumes(cluster.metadata());
+        RecoverableVolumes deleted = new RecoverableVolumes(cluster.metadata());
         deleted.purge(deleted.get(volume));
     }
 

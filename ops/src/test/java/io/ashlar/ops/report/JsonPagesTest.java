@@ -9,13 +9,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class JsonPagesTest {
-private static final VolumesReport.Volume ROW = row();
+    private static final VolumesReport.Volume ROW = row();
 
-private static VolumesReport.Volume row() {
-    MemoryCluster cluster = MemoryCluster.takingSnapshots();
-    cluster.create("db", 3);
-    return VolumesReport.ask(cluster, cluster.volumes(true)).volumes().getFirst();
-}
+    private static VolumesReport.Volume row() {
+        MemoryCluster cluster = MemoryCluster.takingSnapshots();
+        cluster.create("db", 3);
+        return VolumesReport.ask(cluster, cluster.volumes(true)).volumes().getFirst();
+    }
 
     @Test
     void pagesTogetherAreTheTextOfTheWholeReport() {

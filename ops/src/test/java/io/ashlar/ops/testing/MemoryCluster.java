@@ -311,9 +311,7 @@ public final class MemoryCluster extends FaultyClient {
     }
 
     public synchronized List<String> volumes() {
-        return catalog.volumePages().all(false).volumes().stream()
-                .map(VolumeRow::name)
-                .toList();
+        return catalog.volumePages().all(false).volumes().stream().map(VolumeRow::name).toList();
     }
 
     public synchronized List<NewsRow> events() {

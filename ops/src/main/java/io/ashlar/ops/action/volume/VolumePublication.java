@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
@@ -171,7 +170,7 @@ public final class VolumePublication {
     }
 
     private List<HostPublicationReport> hosts(VolumeView view) {
-return NvmeReport.ask(metadata, view).stream()
+        return NvmeReport.ask(metadata, view).stream()
                 .filter(report -> report.name().equals(volume))
                 .map(report -> HostPublicationReport.of(report, view))
                 .toList();

@@ -13,10 +13,7 @@ final class SearchPage<T> {
     private final String after;
     private final int limit;
     private final TreeMap<String, T> first = new TreeMap<>();
-private boolean more;
-
-
-
+    private boolean more;
 
     /**
      * Starts a search.
@@ -32,11 +29,14 @@ private boolean more;
     }
 
     void add(String sortKey, String text, T item) {
-        if (sortKey.compareTo(after) <= 0 || !words.stream().allMatch(text.toLowerCase(Locale.ROOT)::contains)) { return; }
-first.put(sortKey, item);
+        if (sortKey.compareTo(after) <= 0
+                || !words.stream().allMatch(text.toLowerCase(Locale.ROOT)::contains)) {
+            return;
+        }
+        first.put(sortKey, item);
         if (first.size() > limit) {
             first.pollLastEntry();
-more = true;
+            more = true;
         }
     }
 
@@ -48,10 +48,4 @@ more = true;
     Optional<String> next() {
         return more ? Optional.of(first.lastKey()) : Optional.empty();
     }
-
-
-
-
-
-
 }

@@ -4,7 +4,6 @@ import static io.ashlar.ops.api.route.Access.READ;
 
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.ops.action.SpaceQueries;
 import io.ashlar.ops.action.server.PoolCapacity;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Caller;
@@ -93,7 +92,10 @@ final class SpaceRoutes {
 
     private static VolumeSpaceReport volume(Call call) {
         VolumeSpaceReport space =
-                VolumeSpaceReport.ask(call.cluster(), call.cluster().volumeOrRetained(call.volume()).volume().id()).orElseThrow(() -> call.notFound("volume"));
+                VolumeSpaceReport.ask(
+                                call.cluster(),
+                                call.cluster().volumeOrRetained(call.volume()).volume().id())
+                        .orElseThrow(() -> call.notFound("volume"));
         return new VolumeSpaceReport(space.volume().seenBy(call::sees), space.snapshots());
     }
 

@@ -105,7 +105,8 @@ record Volume(
         Map<VolumeId, VolumeContent> contents = contents(call, listed);
         Map<VolumeId, VolumeCondition> conditions = Conditions.of(call.cluster(), listed);
         Function<VolumeId, Optional<List<ClientReport>>> clients =
-                ClientReport.ask(call.cluster(), listed.volumes().stream().map(VolumeRow::id).toList());
+                ClientReport.ask(
+                        call.cluster(), listed.volumes().stream().map(VolumeRow::id).toList());
         boolean anonymous = call.token().equals(Caller.ANONYMOUS);
         List<Volume> volumes = new ArrayList<>();
         for (VolumeRow row : listed.volumes()) {
@@ -161,8 +162,7 @@ record Volume(
 
     static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
         Query query = new Query.ShowContents(listed.volumes().stream().map(VolumeRow::id).toList());
-        return call.cluster().ask(query, Answer.Contents.class).volumes()
-                .stream()
+        return call.cluster().ask(query, Answer.Contents.class).volumes().stream()
                 .collect(
                         Collectors.toMap(
                                 VolumeContent::id,

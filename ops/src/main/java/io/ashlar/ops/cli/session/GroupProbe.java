@@ -1,17 +1,14 @@
 package io.ashlar.ops.cli.session;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
-import io.ashlar.ops.apiclient.RelayClient;
 import io.ashlar.ops.apiclient.RelayMessages;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /** A probe of the metadata peers, made by this process or, after a login, by the API. */
 public interface GroupProbe {
@@ -21,15 +18,11 @@ public interface GroupProbe {
     /** Returns the versions of those of these peers that tell theirs. */
     Map<HostPort, String> versions(List<HostPort> peers);
 
-    /** Like {@link Session#withClient(Function)}, but starts no second probe. */
-    <R> R withClient(Function<MetadataClient, R> work);
-
     /** Starts a probe. */
     static GroupProbe start(Session session) {
         return session.api()
                 .<GroupProbe>map(api ->
                         new Relayed(
-                                api,
                                 api.get(RelayMessages.PEERS, RelayMessages.Peers.class).peers()))
                 .orElseGet(() -> new Direct(session, session.survey()));
     }
@@ -45,15 +38,10 @@ public interface GroupProbe {
         public Map<HostPort, String> versions(List<HostPort> peers) {
             return new MetadataGroup(session.group(), session.tls()).versions(peers);
         }
-
-        @Override
-        public <R> R withClient(Function<MetadataClient, R> work) {
-            return session.withClient(survey, work);
-        }
     }
 
     /** A probe that the API has completed. */
-    record Relayed(RelayClient api, List<RelayMessages.Peer> found) implements GroupProbe {
+    record Relayed(List<RelayMessages.Peer> found) implements GroupProbe {
         @Override
         public List<PeerState> peers(Duration timeout) {
             return found.stream().map(RelayMessages.Peer::state).toList();
@@ -67,11 +55,6 @@ public interface GroupProbe {
                             .ifPresent(version -> versions.put(peer.state().address(), version)));
             versions.keySet().retainAll(peers);
             return versions;
-        }
-
-        @Override
-        public <R> R withClient(Function<MetadataClient, R> work) {
-            return work.apply(api);
         }
     }
 }

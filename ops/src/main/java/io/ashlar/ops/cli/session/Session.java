@@ -1,5 +1,7 @@
 package io.ashlar.ops.cli.session;
 
+import java.io.Writer;
+import io.ashlar.ops.action.Progress;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.common.config.ClusterAddresses;
@@ -26,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -55,6 +56,8 @@ public final class Session implements ClusterAccess {
 
     private final Connector connector;
     private final PrintWriter out;
+    private PrintWriter err = new PrintWriter(Writer.nullWriter());
+    private final Warnings warnings = new Warnings(this);
     private Supplier<List<HostPort>> group = List::of;
     private Supplier<Optional<String>> fallback = Optional::empty;
     private Optional<Path> tls = Optional.empty();
@@ -113,8 +116,8 @@ public final class Session implements ClusterAccess {
     }
 
     /** Returns the API's jobs, if the command uses a login. */
-    public Optional<ApiJobs> apiJobs(PrintWriter err, Warnings warnings) {
-        return api.map(client -> new ApiJobs(client, new JobProgress(this, err), warnings));
+    public Optional<ApiJobs> apiJobs() {
+        return api.map(relay -> new ApiJobs(relay, new JobProgress(this, err), warnings));
     }
 
     /**
@@ -237,11 +240,6 @@ public final class Session implements ClusterAccess {
         api.ifPresent(RelayClient::close);
     }
 
-    /** Like {@link #withClient(Function)}, but reuses a probe that the caller has started. */
-    public <R> R withClient(PeerSurvey survey, Function<MetadataClient, R> work) {
-        return work.apply(this);
-    }
-
     /**
      * Returns a client for a daemon that must start even if the group or the TLS files are not
      * usable yet. The caller closes it.
@@ -251,6 +249,33 @@ public final class Session implements ClusterAccess {
     public MetadataClient lazyClient() {
         List<HostPort> peers = group();
         return new LazyClient(() -> connector.connectFailingFast(peers, tls(), this::survey));
+    }
+
+    /** Sets the destination of warnings and progress. */
+    public void err(PrintWriter writer) {
+        err = writer;
+    }
+
+    /** Returns the standard error. */
+    public PrintWriter err() {
+        return err;
+    }
+
+    /** Returns the receiver of the command's warnings. */
+    public Warnings warnings() {
+        return warnings;
+    }
+
+    /** Returns the display for one data transfer. */
+    public Progress progress() {
+        return CopyProgress.of(this, err);
+    }
+
+    /** Prints a remark to the standard error, unless the output is for programs. */
+    public void remark(String text) {
+        if (format == OutputFormat.TEXT) {
+            err.println(text);
+        }
     }
 
     /** Prints a result. */

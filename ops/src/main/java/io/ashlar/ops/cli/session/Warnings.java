@@ -1,7 +1,6 @@
 package io.ashlar.ops.cli.session;
 
 import io.ashlar.common.config.Printable;
-import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,12 +13,11 @@ import java.util.function.Consumer;
  */
 public final class Warnings implements Consumer<String> {
     private final Session session;
-    private final PrintWriter err;
+
     private final Set<String> seen = new LinkedHashSet<>();
 
-    public Warnings(Session session, PrintWriter err) {
+    Warnings(Session session) {
         this.session = session;
-        this.err = err;
     }
 
     @Override
@@ -41,14 +39,8 @@ public final class Warnings implements Consumer<String> {
         seen.clear();
     }
 
-    /** Prints the warnings of a command that has already succeeded. */
-    public void succeededWith(List<String> warnings) {
-        warnings.forEach(this);
-        succeeded();
-    }
-
     private void print(String warning) {
-        err.println("ashlar: warning: " + Printable.lines(warning));
-        err.flush();
+        session.err().println("ashlar: warning: " + Printable.lines(warning));
+        session.err().flush();
     }
 }

@@ -78,8 +78,7 @@ class SharesTest {
     private Shares controller(String image) {
         ObjectNode template = Json.MAPPER.createObjectNode();
         template.withArray("/spec/containers").addObject().put("image", image);
-        return new Shares(
-                cluster, store, template, trustedNetwork, () -> now);
+        return new Shares(cluster, store, template, trustedNetwork, () -> now);
     }
 
     private void heartbeat(String node, String... addresses) {
