@@ -5,21 +5,14 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.cluster.MetadataRequests;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Gives an operation that copies volume data, such as a backup, access to both the metadata group
  * and the storage servers.
  */
-public interface ClusterAccess extends MetadataRequests {
-
-    /** Runs {@code work} with this client. */
-    default <R> R withClient(Function<MetadataClient, R> work) {
-        return work.apply(this);
-    }
+public interface ClusterAccess extends MetadataClient {
 
     /** Returns the certificates for connections to the cluster, if it uses TLS. */
     Optional<TlsFiles> tls();

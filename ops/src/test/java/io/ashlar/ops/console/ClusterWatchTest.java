@@ -57,8 +57,8 @@ class ClusterWatchTest {
     @Test
     void aLargeClusterIsListedLessOftenButAtOnceAfterAFault() throws IOException {
         create(2 * CachedQuery.ROWS_PER_SECOND);
-get("/state.json");
-now.addAndGet(CachedQuery.FRESH_NANOS);
+        get("/state.json");
+        now.addAndGet(CachedQuery.FRESH_NANOS);
 
         cluster.submit(new Command.ExpireServer(new ServerId("server-1"), 1));
         JsonNode state = get("/state.json").get("cluster");

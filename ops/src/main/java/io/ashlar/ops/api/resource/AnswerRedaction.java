@@ -25,6 +25,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.EventVisibility;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
