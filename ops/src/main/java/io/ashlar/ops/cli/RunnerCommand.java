@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.HangupSignal;
+import io.ashlar.ops.daemon.Role;
 import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.runner.Runner;
 import java.io.IOException;
@@ -58,13 +59,14 @@ final class RunnerCommand implements Runnable {
     public void run() {
         Optional<TlsFiles> tls = session.tls();
         HangupSignal.reads(tls.stream().toList());
-        Scraped endpoint = new Scraped(metrics);
+        Scraped endpoint = new Scraped(metrics, metric -> !metric.startsWith("ashlar_api_"));
         String chosen = name.orElseGet(RunnerCommand::hostName);
         Optional<Runner> registered =
                 endpoint.start(
                         "the metadata group has not registered the runner",
                         () -> register(chosen, tls));
         if (registered.isEmpty()) {
+            endpoint.close();
             return;
         }
         Runner runner = registered.get();
@@ -80,7 +82,7 @@ final class RunnerCommand implements Runnable {
     private Optional<Runner> register(String chosen, Optional<TlsFiles> tls) {
         Runner runner = Runner.start(chosen, session.namedGroup(), tls);
         try {
-            runner.awaitRegistered();
+            Role.untilStopped(runner::awaitRegistered);
             return Optional.of(runner);
         } catch (InterruptedException e) {
             runner.close();
