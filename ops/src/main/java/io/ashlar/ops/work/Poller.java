@@ -97,7 +97,7 @@ public final class Poller<A, T extends Task<A, ?>> {
     }
 
     private void claim(Command command) {
-        metadata.submit(command, Answer.Done.class);
+        metadata.submit(command, Answer.class);
         wake();
     }
 
