@@ -10,16 +10,10 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.setup.JoinCheck;
 import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.HangupSignal;
-import io.ashlar.ops.daemon.RoleHost;
-import io.ashlar.ops.daemon.ServiceManager;
 import io.ashlar.ops.systemd.ControlSocket;
-import io.ashlar.ops.work.Worker;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,14 +25,6 @@ import picocli.CommandLine.Option;
             "On a member, it also lets other machines join."
         })
 final class AgentCommand implements Runnable {
-
-    private static final Logger LOG = LoggerFactory.getLogger(AgentCommand.class);
-
-    /** The system property in which the launcher names the socket for roles, if there is one. */
-    private static final String ROLES = "ashlar.roles";
-
-    /** The time that the tasks of a stopped role get to end. */
-    private static final Duration ORPHAN_TIMEOUT = Duration.ofMinutes(1);
 
     private final Session session;
 
@@ -84,31 +70,7 @@ final class AgentCommand implements Runnable {
                 (role, fields) ->
                         JoinCheck.answer(agent.metadata(), agent.self().name(), role, fields));
         MachineNvmeKey.addTo(agent);
-        if (ServiceManager.isPresent()) {
-            agent.every("check for stuck tasks", Duration.ofSeconds(10), AgentCommand::exitIfStuck);
-        }
         agent.start(listen);
-        Optional<RoleHost> roles =
-                Optional.ofNullable(System.getProperty(ROLES))
-                        .flatMap(socket -> RoleHost.start(Path.of(socket), Ashlar::runRole));
-        Daemon.serve(
-                "agent " + agent.self().name(),
-                readyFile,
-                () -> {
-                    try (agent) {
-                        if (roles.isPresent()) {
-                            roles.get().close();
-                        }
-                    }
-                });
-    }
-
-    /** A restart of a role must free the memory of a task that never ends. */
-    private static void exitIfStuck() {
-        Worker.orphan(ORPHAN_TIMEOUT)
-                .ifPresent(task -> {
-                    LOG.error("{} still runs after its daemon has stopped: restarting", task);
-                    System.exit(1);
-                });
+        Daemon.serve("agent " + agent.self().name(), readyFile, agent);
     }
 }

@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,9 +38,6 @@ import picocli.CommandLine.Option;
             "An instance keeps no state, so any number of them can run."
         })
 final class ApiCommand implements Runnable, CheckedOptions {
-
-    private static final Pattern OWN_METRICS =
-            Pattern.compile("^(?!ashlar_)|^ashlar_(api|certificate)_");
 
     private final Session session;
 
@@ -127,7 +123,7 @@ final class ApiCommand implements Runnable, CheckedOptions {
         backupKey.ifPresent(BackupKey::read);
         ApiSettings settings = new ApiSettings(masterKey, namedStores(), backupKey);
         HangupSignal.reads(Stream.<Reloadable>concat(https.stream(), tls.stream()).toList());
-        Scraped endpoint = new Scraped(metrics, OWN_METRICS.asPredicate());
+        Scraped endpoint = new Scraped(metrics);
         ApiServer api =
                 ApiServer.start(listen.orElseThrow(), https, settings, session.group(), tls);
         CertificateReporter.during(

@@ -162,12 +162,6 @@ public final class Ashlar {
         }
     }
 
-    /** Runs a daemon in this process, beside the agent, and returns its exit code. */
-    static int runRole(List<String> arguments, PrintWriter output) {
-        String[] args = arguments.toArray(String[]::new);
-        return execute(commandLine(Ashlar::connect, environment(), output, output, args), args);
-    }
-
     /** Runs one command, after adding the options from its {@code --config} file. */
     static int execute(CommandLine ashlar, String... args) {
         try {

@@ -9,7 +9,6 @@ import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.CertificateReporter;
 import io.ashlar.ops.daemon.HangupSignal;
-import io.ashlar.ops.daemon.Role;
 import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.runner.Runner;
 import java.io.IOException;
@@ -59,14 +58,13 @@ final class RunnerCommand implements Runnable {
     public void run() {
         Optional<TlsFiles> tls = session.tls();
         HangupSignal.reads(tls.stream().toList());
-        Scraped endpoint = new Scraped(metrics, metric -> !metric.startsWith("ashlar_api_"));
+        Scraped endpoint = new Scraped(metrics);
         String chosen = name.orElseGet(RunnerCommand::hostName);
         Optional<Runner> registered =
                 endpoint.start(
                         "the metadata group has not registered the runner",
                         () -> register(chosen, tls));
         if (registered.isEmpty()) {
-            endpoint.close();
             return;
         }
         Runner runner = registered.get();
@@ -82,7 +80,7 @@ final class RunnerCommand implements Runnable {
     private Optional<Runner> register(String chosen, Optional<TlsFiles> tls) {
         Runner runner = Runner.start(chosen, session.namedGroup(), tls);
         try {
-            Role.untilStopped(runner::awaitRegistered);
+            runner.awaitRegistered();
             return Optional.of(runner);
         } catch (InterruptedException e) {
             runner.close();

@@ -46,10 +46,10 @@ public final class Daemon {
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             readyFile.ifPresent(Daemon::announce);
-            Role.current().ifPresentOrElse(Role::ready, ServiceManager::ready);
+            ServiceManager.ready();
             LOG.info("{} serves", name);
             afterwards.run();
-            Role.untilStopped(closed::await);
+            closed.await();
         } catch (StorageException e) {
             instead(hook, closing);
             throw e;
@@ -71,8 +71,7 @@ public final class Daemon {
     private static void announce(Path file) {
         Path written = Path.of(file + ".new");
         try {
-            long pid = Role.current().map(Role::pid).orElse(ProcessHandle.current().pid());
-            Files.writeString(written, pid + "\n");
+            Files.writeString(written, ProcessHandle.current().pid() + "\n");
             // Rename atomically, so that a process waiting for the file never sees it empty.
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {

@@ -24,10 +24,6 @@ public final class HangupSignal {
 
     /** Installs the handler, so that SIGHUP reloads these files instead of ending the process. */
     public static void reads(List<? extends Reloadable> files) {
-        Role.current().ifPresentOrElse(role -> role.reads(files), () -> install(files));
-    }
-
-    private static void install(List<? extends Reloadable> files) {
         try {
             handle(() -> readAgain(files));
         } catch (ReflectiveOperationException e) {

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.management.MBeanServerFactory;
 
@@ -23,7 +22,6 @@ public final class Scraped {
     private record Listener(Exporter exporter, Export scrapes) {}
 
     private final Optional<HostPort> address;
-    private final Predicate<String> own;
     private volatile Optional<Listener> listener = Optional.empty();
     private volatile Readiness readiness = Readiness.ALWAYS;
 
@@ -38,15 +36,7 @@ public final class Scraped {
      * detect whether a Java agent has started JMX.
      */
     public Scraped(Optional<HostPort> address) {
-        this(address, _ -> true);
-    }
-
-    /**
-     * For a daemon that may share its process. It serves the metrics whose names are {@code own}.
-     */
-    public Scraped(Optional<HostPort> address, Predicate<String> own) {
         this.address = address;
-        this.own = own;
     }
 
     /**
@@ -62,7 +52,7 @@ public final class Scraped {
         try {
             return daemon.get();
         } catch (RuntimeException e) {
-            close();
+            listener.ifPresent(open -> open.scrapes().close());
             throw e;
         }
     }
@@ -99,18 +89,13 @@ public final class Scraped {
                 name,
                 readyFile,
                 () -> {
-                    close();
+                    listener.ifPresent(open -> open.scrapes().close());
                     part.close();
                 },
                 () -> {
                     export.run();
                     listener.ifPresent(open -> open.exporter().prepare());
                 });
-    }
-
-    /** Closes the endpoint of a daemon that will not {@link #serve}. */
-    public void close() {
-        listener.ifPresent(open -> open.scrapes().close());
     }
 
     private void listen() {
@@ -135,8 +120,7 @@ public final class Scraped {
                     address.resolve(),
                     () -> registerMetrics.ifPresent(Runnable::run),
                     () -> registerMetrics.isPresent(),
-                    () -> readiness.obstacle(),
-                    own);
+                    () -> readiness.obstacle());
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IN_USE,

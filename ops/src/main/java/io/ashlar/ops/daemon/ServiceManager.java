@@ -12,17 +12,12 @@ public final class ServiceManager {
 
     private ServiceManager() {}
 
-    /** Whether systemd has started this process, and starts it again after an exit. */
-    public static boolean isPresent() {
-        return System.getenv("NOTIFY_SOCKET") != null;
-    }
-
     /**
      * Reports readiness by running {@code systemd-notify}, because the JDK has no Unix datagram
      * sockets. The unit needs {@code NotifyAccess=all} for that.
      */
     public static void ready() {
-        if (isPresent()) {
+        if (System.getenv("NOTIFY_SOCKET") != null) {
             try {
                 int code =
                         new ProcessBuilder("systemd-notify", "--ready")

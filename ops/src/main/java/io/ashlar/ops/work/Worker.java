@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
@@ -28,9 +27,6 @@ public final class Worker<T extends Task<?, ?>> {
     public static final ThreadFactory VIRTUAL = Thread.ofVirtual().factory();
     public static final int UNLIMITED = Integer.MAX_VALUE;
     public static final Duration UNTIL_END = ChronoUnit.FOREVER.getDuration();
-
-    /** The tasks of this process that have outlived their workers, with the time of that. */
-    private static final Map<Task<?, ?>, Long> ORPHANS = new ConcurrentHashMap<>();
 
     private final ThreadFactory threads;
     private final int maxTasks;
@@ -154,17 +150,5 @@ public final class Worker<T extends Task<?, ?>> {
             Thread.currentThread().interrupt();
         }
         renewals.shutdownNow();
-        running().forEach(task -> ORPHANS.put(task, System.nanoTime()));
-    }
-
-    /**
-     * Returns a task of this process that still runs, although its worker was closed this long ago.
-     */
-    public static Optional<Task<?, ?>> orphan(Duration age) {
-        ORPHANS.keySet().removeIf(task -> !task.isRunning());
-        return ORPHANS.entrySet().stream()
-                .filter(orphan -> System.nanoTime() - orphan.getValue() >= age.toNanos())
-                .<Task<?, ?>>map(Map.Entry::getKey)
-                .findAny();
     }
 }

@@ -91,16 +91,6 @@ class LauncherTest {
     }
 
     @Test
-    void anAgentWithRolesHasTheHeapsOfBothDaemons() throws Exception {
-        Path launcher = installDistribution();
-        Map<String, String> roles =
-                Map.of("ASHLAR_MEMORY_MIB", "8192", "ASHLAR_ROLES", scratch.toString());
-        assertTrue(start(launcher, List.of("agent"), roles, 0).contains("-Xmx4096m"));
-        assertTrue(start(launcher, List.of("runner"), roles, 0).contains("-Xmx2048m"));
-        assertTrue(start(launcher, List.of("agent")).contains("-Xmx128m"));
-    }
-
-    @Test
     void onlyDaemonsGetTheOptionsOfDaemons() throws Exception {
         Path launcher = installDistribution();
         List<String> common = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.metrics.Metrics;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
@@ -30,7 +31,8 @@ class CertificateReporterTest {
                             List.of(
                                     new CertificateExpiry(
                                             "/cert.pem", false, TimeUnit.DAYS.toMillis(validDays))),
-                    this::connect);
+                    this::connect,
+                    new Metrics());
 
     private MetadataClient connect() {
         attempts++;

@@ -114,7 +114,6 @@ class InstallIT {
         machines.run(2, "until ashlar cluster shutdown; do ((++tries < 10)) || exit; done");
         assertEquals(Set.of(), daemons(machines));
         machines.run(3, "ashlar cluster start");
-        assertEquals("3\n", machines.run(3, "grep -sx java /proc/[0-9]*/comm | wc -l"));
         cluster.assertRedundant(1);
     }
 

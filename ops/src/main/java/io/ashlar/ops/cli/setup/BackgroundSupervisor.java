@@ -60,9 +60,6 @@ final class BackgroundSupervisor implements Supervisor {
                         "--ready-file=" + file(daemon, "ready"));
         builder.environment().remove(Session.GROUP_VARIABLE);
         builder.environment().put("ASHLAR_CONFIG", file("ashlar", "conf").toString());
-        if (Files.exists(file("server", "conf"))) {
-            builder.environment().put("ASHLAR_ROLES", directory.resolve("roles").toString());
-        }
         return builder.directory(directory.toFile())
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectErrorStream(true)
