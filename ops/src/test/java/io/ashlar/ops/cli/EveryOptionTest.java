@@ -183,7 +183,7 @@ class EveryOptionTest {
             case "Path", "OneDevice" -> directory.toString();
             case "ByteSize" -> "1GiB";
             case "Duration" -> "1min";
-            case "Period", "Drills" -> "1d";
+            case "Period" -> "1d";
             case "LocalTime" -> "02:30";
             case "HostPort" -> ADDRESS;
             case "PeerAddress", "PeerList" -> "m1@" + ADDRESS;
@@ -206,7 +206,7 @@ class EveryOptionTest {
             case "NAME:SETTING=VALUE" -> "db:min-copies=2";
             case "VOLUME@NAME", "VOLUME[@NAME]" -> "db@monday";
             case "DURATION" -> "2s";
-            case "PERIOD" -> "1d";
+            case "PERIOD", "PERIOD|off" -> "1d";
             case "SIZE" -> "1GiB";
             case "URL" -> "https://" + ADDRESS;
             case "HOST" -> "127.0.0.1";
