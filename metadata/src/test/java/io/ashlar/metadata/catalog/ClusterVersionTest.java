@@ -116,6 +116,18 @@ class ClusterVersionTest extends CatalogFixture {
     }
 
     @Test
+    void aLiveServerOfUnknownReleaseIsNotAcceptedAsUnreachable() {
+        Observed observed = Cluster.group(Map.of(), UPGRADED).observed();
+        GroupState elected =
+                new GroupState(List.of("m1@h:1", "m2@h:2"), "m1", 0, Duration.ZERO, observed);
+
+        assertRefused(
+                ErrorCode.UNAVAILABLE,
+                "has not yet reported",
+                answerOf(Planner.plan(tables, elected, FORCE)));
+    }
+
+    @Test
     void anOlderServerRegistersOnlyUntilTheFinalization() {
         accepted(registerOlderServer());
         done(FINALIZE);

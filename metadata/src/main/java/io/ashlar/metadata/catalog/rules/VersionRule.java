@@ -60,6 +60,7 @@ public final class VersionRule {
      * @param force whether to accept unreachable processes
      */
     public static void checkUpgraded(TablesView tables, LeaderView leader, boolean force) {
+        leader.requireReports(tables);
         Obstacles found = obstacles(tables, leader);
         if (!found.outdated().isEmpty()) {
             throw new Refusal(
