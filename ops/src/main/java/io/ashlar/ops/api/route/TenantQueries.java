@@ -71,7 +71,7 @@ final class TenantQueries {
                     group.ask(
                             new Query.ListDeletedVolumes(narrow(q.prefix()), q.after(), q.limit()));
             case Query.ShowVolume q -> volumeByName(q);
-            case Query.ReadVolume q -> about(q.volume(), q);
+            case Query.ReadVolume q -> covered(group.ask(q), "no volume with id " + q.volume());
             case Query.ReadSnapshot q -> about(q.volume(), q);
             case Query.ReadIdentity q -> about(q.volume(), q);
             case Query.ListHostPaths q -> about(q.volume(), q);
@@ -152,10 +152,13 @@ final class TenantQueries {
     /** A former name may lead to a volume that has left the prefix. */
     private Answer volumeByName(Query.ShowVolume query) {
         String name = Access.volume(token, query.name());
-        Answer answer = group.ask(query);
+        return covered(group.ask(query), "no volume '" + name + "'");
+    }
+
+    private Answer covered(Answer answer, String notFound) {
         return answer instanceof Answer.Volume(VolumeView view)
                         && !token.covers(view.volume().name())
-                ? new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume '" + name + "'")
+                ? new Answer.Rejected(ErrorCode.NOT_FOUND, notFound)
                 : answer;
     }
 

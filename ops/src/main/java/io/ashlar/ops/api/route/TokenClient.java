@@ -2,9 +2,9 @@ package io.ashlar.ops.api.route;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -15,7 +15,9 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.action.ClusterAccess;
 import io.ashlar.ops.cluster.Precondition;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -49,6 +51,9 @@ public final class TokenClient implements ClusterAccess {
     private final Optional<Attempt> attempt;
     private final boolean filtered;
     private final TenantQueries tenant;
+
+    /** A request repeats its query until the handover has happened, and gets one event. */
+    private final Set<String> recordedHandovers = new HashSet<>();
 
     /** Wraps a client, which stays open when this one is closed. */
     public TokenClient(MetadataClient group, Optional<TlsFiles> tls, TokenRow token) {
@@ -139,10 +144,13 @@ public final class TokenClient implements ClusterAccess {
 
     /** A handover is not in the Raft log, so it needs a command for its event. */
     private void recordHandover(String volume) {
-        submit(
-                new Command.RecordRequest(
-                        volume, "a handover of volume " + volume + " was requested"),
-                Answer.Done.class);
+        if (!recordedHandovers.contains(volume)) {
+            submit(
+                    new Command.RecordRequest(
+                            volume, "a handover of volume " + volume + " was requested"),
+                    Answer.Done.class);
+            recordedHandovers.add(volume);
+        }
     }
 
     @Override

@@ -112,6 +112,28 @@ class TokenClientTest {
     }
 
     @Test
+    void aVolumeThatLeavesThePrefixDuringARequestIsNotFound() {
+        Query read = new Query.ReadVolume(cluster.create("a-mine", 3).volume().id());
+        assertTrue(tenant.ask(read) instanceof Answer.Volume);
+
+        cluster.submit(new Command.RenameVolume("a-mine", "b-theirs", false), Answer.Volume.class);
+
+        assertTrue(
+                tenant.ask(read) instanceof Answer.Rejected why
+                        && why.code() == ErrorCode.NOT_FOUND);
+    }
+
+    @Test
+    void aRepeatedQueryForAHandoverHasOneEvent() {
+        int before = cluster.events().size();
+
+        var _ = admin.ask(new Query.WantHandover(FOREIGN, Optional.empty()));
+        var _ = admin.ask(new Query.WantHandover(FOREIGN, Optional.empty()));
+
+        assertEquals(before + 1, cluster.events().size());
+    }
+
+    @Test
     void noCommandOfAViewerOrOfAnotherUserIsAccepted() {
         for (Command command : all(Command.class)) {
             assertTrue(isDenied(viewer.submit(command)), command::toString);
