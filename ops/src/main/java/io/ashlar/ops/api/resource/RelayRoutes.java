@@ -72,11 +72,13 @@ final class RelayRoutes {
     }
 
     private Answer ask(Call call, Encoded body) {
-        if (decode(body, QueryCodec::fromBytes, QueryCodec::toBytes)
-                instanceof Ask.Of(Query query)) {
-            return query instanceof Query.ListStores ? stores(call) : call.cluster().ask(query);
-        }
-        throw Access.refusal("the requests of daemons");
+        return switch (decode(body, QueryCodec::fromBytes, QueryCodec::toBytes)) {
+            case Ask.Of(Query.ListStores _) -> stores(call);
+            case Ask.Of(Query query) -> call.cluster().ask(query);
+            // ShowFeatureLevel has this encoding.
+            case Ask.Abilities() -> call.cluster().ask(new Query.ShowFeatureLevel());
+            default -> throw Access.refusal("the requests of daemons");
+        };
     }
 
     /**
