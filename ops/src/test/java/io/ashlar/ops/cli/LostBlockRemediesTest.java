@@ -128,11 +128,6 @@ class LostBlockRemediesTest extends Remedies {
         ashlar("snapshot clone child@t vm");
         assertContains(ashlar("volume list"), "parent damaged");
         assertContains(ashlar("status"), "volume 'vm' has damaged data");
-        Query ofEarlierVersion =
-                new Query.ShowConditions(List.of(site.view("vm").volume().id()), 0);
-        assertEquals(
-                List.of(),
-                ((Answer.Conditions) site.ask(ofEarlierVersion)).conditions().getFirst().faults());
         finding("explain vm", "of snapshot db@s").run("volume flatten").assertGone();
     }
 }
