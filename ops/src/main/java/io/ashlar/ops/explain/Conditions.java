@@ -44,7 +44,7 @@ public final class Conditions {
 
     /** Returns the paths of a volume's NVMe hosts. */
     public static List<HostPaths> ofHosts(MetadataClient metadata, VolumeView view) {
-        if (!NvmeDiagnosis.isPublished(view)) {
+        if (!isPublishedToHosts(view)) {
             return List.of();
         }
         return metadata.ask(new Query.ListHostPaths(view.volume().id()), Answer.HostPathList.class)
@@ -58,5 +58,11 @@ public final class Conditions {
                 .map(ServerRow::id)
                 .filter(id -> !servers.reports().containsKey(id))
                 .toList();
+    }
+
+    static boolean isPublishedToHosts(VolumeView view) {
+        return !view.volume().publications().hosts().isEmpty()
+                || view.namedSnapshots().stream()
+                        .anyMatch(row -> !row.publications().hosts().isEmpty());
     }
 }

@@ -16,7 +16,7 @@ final class NvmeDiagnosis {
     private final List<ServerRow> down;
 
     NvmeDiagnosis(VolumeView view, ClusterTables cluster) {
-        published = isPublished(view);
+        published = Conditions.isPublishedToHosts(view);
         List<NvmePort> paths =
                 published ? NvmePaths.of(view, cluster.servers().values()) : List.of();
         List<ServerRow> servers =
@@ -25,12 +25,6 @@ final class NvmeDiagnosis {
                         .toList();
         up = servers.stream().filter(row -> cluster.alive(row.id())).toList();
         down = servers.stream().filter(row -> !cluster.alive(row.id())).toList();
-    }
-
-    static boolean isPublished(VolumeView view) {
-        return !view.volume().publications().hosts().isEmpty()
-                || view.namedSnapshots().stream()
-                        .anyMatch(row -> !row.publications().hosts().isEmpty());
     }
 
     /** Empty if no host has a publication, or all paths are up. */

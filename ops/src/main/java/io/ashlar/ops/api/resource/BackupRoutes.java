@@ -46,9 +46,6 @@ import java.util.stream.Stream;
 /** The routes that make, list, verify, restore and delete backups in the configured stores. */
 final class BackupRoutes {
 
-    /** An operation whose job may create its volume. */
-    static final String RESTORE = "restoreBackup";
-
     private static final String ALL = "/v1/backup-stores/{store}/volumes/{volume}/backups";
     private static final String ONE = ALL + "/{backup}";
 
@@ -217,7 +214,7 @@ final class BackupRoutes {
                         .answers(202, Job.class, this::verify),
                 Route.of(
                                 "POST " + ONE + "/restore",
-                                RESTORE,
+                                JobRunner.RESTORE,
                                 CHANGE_VOLUMES,
                                 "Writes a backup to a new volume, or over an existing one.")
                         .answers(202, Restore.class, Job.class, this::restore));

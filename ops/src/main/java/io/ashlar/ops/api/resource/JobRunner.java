@@ -21,6 +21,12 @@ import java.util.function.Function;
  */
 public final class JobRunner implements AutoCloseable {
 
+    /** An operation whose job may create its volume. */
+    static final String RESTORE = "restoreBackup";
+
+    /** An operation whose job creates its volume. */
+    static final String IMPORT = "importVolume";
+
     private static final int MAX_JOBS = 64;
     private static final Duration CLEANUP_TIME = Duration.ofSeconds(2);
 
@@ -91,8 +97,7 @@ public final class JobRunner implements AutoCloseable {
                         call.operationId(),
                         volume,
                         UUID.randomUUID(),
-                        Set.of(BackupRoutes.RESTORE, SourceRoutes.IMPORT)
-                                .contains(call.operationId()));
+                        Set.of(RESTORE, IMPORT).contains(call.operationId()));
         long requestedAt = System.nanoTime();
         Function<OperationRow, RunningJob> job =
                 row ->

@@ -20,9 +20,6 @@ import java.util.Optional;
 /** The routes that list external sources, and start a live import. */
 final class SourceRoutes {
 
-    /** An operation whose job creates its volume. */
-    static final String IMPORT = "importVolume";
-
     record Source(
             @JsonPropertyDescription("The volume's name, or `~ID` if it is gone.") String volume,
             @JsonPropertyDescription("`restore` or `import`.")
@@ -72,7 +69,7 @@ final class SourceRoutes {
                         .lists(Source.class, call -> call.paging().of(list(call), Source::volume)),
                 Route.of(
                                 "POST /v1/live-imports",
-                                IMPORT,
+                                JobRunner.IMPORT,
                                 CHANGE_CLUSTER,
                                 "Creates a volume from an NBD export. The job ends as soon as the volume can be used.")
                         .answers(202, LiveImportRequest.class, Job.class, this::importLive));
