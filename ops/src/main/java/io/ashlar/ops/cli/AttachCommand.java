@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Attaches a volume as a block device, and keeps it connected until "
                         + "'detach'. Needs root and the Linux nbd module.")
-final class AttachCommand implements Runnable {
+public final class AttachCommand implements Runnable {
 
     private final Session session;
 
@@ -93,7 +93,7 @@ final class AttachCommand implements Runnable {
                     "With off, uses plain text if the server allows it, except on a machine of the built-in certificate authority (default: on with --tls).")
     private Optional<OnOff> requireTls = Optional.empty();
 
-    AttachCommand(Session session) {
+    public AttachCommand(Session session) {
         this.session = session;
     }
 

@@ -66,13 +66,13 @@ import picocli.CommandLine.Spec;
         name = "backup",
         addMethodSubcommands = false,
         description = "Manages incremental backups of volumes in a directory or an S3 bucket.")
-final class BackupCommands {
+public final class BackupCommands {
     private final Session session;
     private final Confirmation confirmation;
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    BackupCommands(Session session, Confirmation confirmation) {
+    public BackupCommands(Session session, Confirmation confirmation) {
         this.session = session;
         this.confirmation = confirmation;
     }

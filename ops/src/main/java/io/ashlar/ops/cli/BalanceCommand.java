@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         name = "balance",
         description =
                 "Shows the fill of all devices, the state of the balancer, and the moves in progress.")
-final class BalanceCommand implements Runnable {
+public final class BalanceCommand implements Runnable {
 
     private final Session session;
 
@@ -22,7 +22,7 @@ final class BalanceCommand implements Runnable {
                     "Also lists the moves that the balancer would make next, even if it is off or paused.")
     private boolean dryRun;
 
-    BalanceCommand(Session session) {
+    public BalanceCommand(Session session) {
         this.session = session;
     }
 

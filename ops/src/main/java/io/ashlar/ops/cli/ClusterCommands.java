@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         name = "cluster",
         description =
                 "Finalizes an upgrade, or restarts, shuts down or starts all daemons of a cluster that 'init' has set up.")
-record ClusterCommands(Session session) {
+public record ClusterCommands(Session session) {
     /** Well above the time after which systemd kills a daemon that does not stop. */
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code ashlar config}: generates and checks the configuration files of long-running commands. */
 @Command(name = "config", description = "Generates and checks configuration files for --config.")
-final class ConfigCommands {
+public final class ConfigCommands {
 
     private static final Pattern WRAP = Pattern.compile("(.{1,98})(?: |$)");
 
@@ -42,7 +42,7 @@ final class ConfigCommands {
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    ConfigCommands(Session session) {
+    public ConfigCommands(Session session) {
         this.session = session;
     }
 
@@ -184,7 +184,7 @@ final class ConfigCommands {
      * name. The global options are sorted because they are declared on methods, and reflection does
      * not preserve the order of methods.
      */
-    static List<OptionSpec> inOrder(CommandSpec command) {
+    public static List<OptionSpec> inOrder(CommandSpec command) {
         return command.options().stream()
                 .sorted(
                         Comparator.comparing(option ->

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "csi",
         description = "Runs the Container Storage Interface (CSI) driver for Kubernetes.")
-final class CsiCommand implements Runnable {
+public final class CsiCommand implements Runnable {
 
     private static final String SCHEME = "unix://";
 
@@ -125,7 +125,7 @@ final class CsiCommand implements Runnable {
 
     @Mixin private CsiOptions further = new CsiOptions();
 
-    CsiCommand(Session session) {
+    public CsiCommand(Session session) {
         this.session = session;
     }
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** {@code ashlar csi-failover}: moves the pods of lost Kubernetes nodes. */
 @Command(name = "csi-failover", description = "Fences lost Kubernetes nodes, and moves their pods.")
-final class CsiFailoverCommand implements Runnable {
+public final class CsiFailoverCommand implements Runnable {
 
     private final Session session;
 
@@ -39,7 +39,7 @@ final class CsiFailoverCommand implements Runnable {
             description = "A file to write once the process has started.")
     private Optional<Path> readyFile = Optional.empty();
 
-    CsiFailoverCommand(Session session) {
+    public CsiFailoverCommand(Session session) {
         this.session = session;
     }
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         name = "csi-share",
         description =
                 "Serves a ReadWriteMany file system with NFS-Ganesha, in a pod that the CSI controller creates.")
-final class CsiShareCommand implements Runnable {
+public final class CsiShareCommand implements Runnable {
 
     @Option(
             names = "--mount",

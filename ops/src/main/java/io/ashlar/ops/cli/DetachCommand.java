@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "detach",
         description = "Detaches a block device from its volume. Needs root on Linux.")
-final class DetachCommand implements Runnable {
+public final class DetachCommand implements Runnable {
 
     private final Session session;
 
@@ -26,7 +26,7 @@ final class DetachCommand implements Runnable {
                             + "synced is LOST.")
     private boolean force;
 
-    DetachCommand(Session session) {
+    public DetachCommand(Session session) {
         this.session = session;
     }
 

@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Inspects, verifies, grows and exports offline devices, and replaces, "
                         + "adopts, drains or removes devices.")
-record DeviceCommands(Session session) {
+public record DeviceCommands(Session session) {
 
     @Command(
             name = "remove",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
         name = "df",
         description =
                 "Shows the space by device class and by prefix, and the volumes that use the most.")
-final class DfCommand implements Runnable {
+public final class DfCommand implements Runnable {
 
     private final Session session;
 
@@ -56,7 +56,7 @@ final class DfCommand implements Runnable {
     @Option(names = "--json", description = "The same as '-o json'.")
     private boolean json;
 
-    DfCommand(Session session) {
+    public DfCommand(Session session) {
         this.session = session;
     }
 

@@ -40,7 +40,7 @@ import picocli.CommandLine.ExitCode;
         description =
                 "Checks this machine and the cluster for current and likely "
                         + "problems. The exit code is 1 if it finds any.")
-final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand implements Callable<Integer> {
 
     private static final int TIMEOUT_MILLIS = 2_000;
 
@@ -57,7 +57,7 @@ final class DoctorCommand implements Callable<Integer> {
     private final List<Warning> warnings = new ArrayList<>();
     private ClusterVersions versions = new ClusterVersions(List.of());
 
-    DoctorCommand(Session session) {
+    public DoctorCommand(Session session) {
         this.session = session;
     }
 
@@ -141,7 +141,7 @@ final class DoctorCommand implements Callable<Integer> {
                 "metadata peer %s: start it again, or correct --metadata".formatted(peer));
     }
 
-    static boolean listens(HostPort address) {
+    public static boolean listens(HostPort address) {
         try (Socket socket = new Socket()) {
             socket.connect(address.resolve(), TIMEOUT_MILLIS);
             return true;

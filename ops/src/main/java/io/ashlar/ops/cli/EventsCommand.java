@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /** {@code ashlar events}: prints the cluster's event log, and optionally polls for new events. */
 @Command(name = "events", description = "Shows the cluster's event log.")
-final class EventsCommand implements Runnable {
+public final class EventsCommand implements Runnable {
 
     private static final int PAGE = 1000;
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -57,7 +57,7 @@ final class EventsCommand implements Runnable {
         session.format(yes ? OutputFormat.JSON : session.format());
     }
 
-    EventsCommand(Session session) {
+    public EventsCommand(Session session) {
         this.session = session;
     }
 

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Explains each problem in the cluster: its cause, any automatic "
                         + "recovery, and what to do.")
-final class ExplainCommand implements Callable<Integer> {
+public final class ExplainCommand implements Callable<Integer> {
 
     /** How long to wait for the peers' states. Only a frozen peer uses all of it. */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
@@ -49,7 +49,7 @@ final class ExplainCommand implements Callable<Integer> {
                             + " problems are explained.")
     private Optional<String> subject = Optional.empty();
 
-    ExplainCommand(Session session) {
+    public ExplainCommand(Session session) {
         this.session = session;
     }
 

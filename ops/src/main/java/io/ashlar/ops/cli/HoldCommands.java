@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "hold",
         description = "Lists and releases the holds that keep snapshots from being deleted.")
-record HoldCommands(Session session) {
+public record HoldCommands(Session session) {
 
     @Command(
             name = "list",

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         name = "host-key",
         addMethodSubcommands = false,
         description = "Creates, rotates and removes the keys of NVMe hosts.")
-record HostKeyCommands(Session session) {
+public record HostKeyCommands(Session session) {
 
     @Command(
             name = "create",

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
             "Creates a secure cluster on this machine, and prints the commands that join others.",
             "It can be repeated after an interruption."
         })
-final class InitCommand implements Runnable {
+public final class InitCommand implements Runnable {
 
     private final Session session;
 
@@ -35,7 +35,7 @@ final class InitCommand implements Runnable {
                     "How long the machines' certificates last. They renew themselves (default: 90d).")
     private Duration lifetime = MachineList.DEFAULT_LIFETIME;
 
-    InitCommand(Session session) {
+    public InitCommand(Session session) {
         this.session = session;
     }
 

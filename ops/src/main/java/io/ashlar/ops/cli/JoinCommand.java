@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "Adds this machine to a cluster, as a member or as a host that only uses volumes.",
             "It can be repeated after an interruption."
         })
-final class JoinCommand implements Runnable {
+public final class JoinCommand implements Runnable {
 
     private final Session session;
 
@@ -57,7 +57,7 @@ final class JoinCommand implements Runnable {
             description = "Replaces the machine even if it has the last current copy of a volume.")
     private boolean acceptsLoss;
 
-    JoinCommand(Session session) {
+    public JoinCommand(Session session) {
         this.session = session;
     }
 

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 /**
  * Labels on a command line: {@code KEY=VALUE} sets or selects one, and {@code KEY-} removes one.
  */
-record LabelArguments(Map<String, String> set, Set<String> remove) {
+public record LabelArguments(Map<String, String> set, Set<String> remove) {
 
     /** Parses the changes to a volume's labels. */
-    static LabelArguments changes(List<String> words) {
+    public static LabelArguments changes(List<String> words) {
         Map<Boolean, List<String>> removes =
                 words.stream()
                         .collect(
@@ -29,7 +29,7 @@ record LabelArguments(Map<String, String> set, Set<String> remove) {
     }
 
     /** Parses and checks words of the form {@code KEY=VALUE}. */
-    static Map<String, String> pairs(List<String> words) {
+    public static Map<String, String> pairs(List<String> words) {
         Map<String, String> labels = new HashMap<>();
         for (String word : words) {
             int at = word.indexOf('=');

@@ -8,7 +8,7 @@ import java.lang.annotation.RetentionPolicy;
  * reads the user's choice from {@code Session.newWait}.
  */
 @Retention(RetentionPolicy.RUNTIME)
-@interface LongRunning {
+public @interface LongRunning {
 
     /** Completes the help text "Waits until". */
     String until();

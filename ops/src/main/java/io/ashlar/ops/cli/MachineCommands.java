@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
         name = "machine",
         addMethodSubcommands = false,
         description = "Creates join tokens, and lists and removes the cluster's machines.")
-record MachineCommands(Session session) {
+public record MachineCommands(Session session) {
 
     private static final String VOLUMES =
             "The volumes that the host may read and write; '*' matches any text.";

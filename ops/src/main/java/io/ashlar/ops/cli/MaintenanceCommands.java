@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "maintenance",
         description = "Prepares a server for a reboot, and returns it to service afterwards.")
-record MaintenanceCommands(Session session) {
+public record MaintenanceCommands(Session session) {
 
     @LongRunning(until = "the server can be stopped", timeout = "5min")
     @Command(

@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Runs a peer of the metadata group. The subcommands change the "
                         + "group's membership, and export or rebuild its mapping tables.")
-final class MetadataCommand implements Runnable, CheckedOptions {
+public final class MetadataCommand implements Runnable, CheckedOptions {
 
     private final Session session;
 
@@ -100,7 +100,7 @@ final class MetadataCommand implements Runnable, CheckedOptions {
             description = "A file to write once the peer listens.")
     private Optional<Path> readyFile = Optional.empty();
 
-    MetadataCommand(Session session) {
+    public MetadataCommand(Session session) {
         this.session = session;
     }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code ashlar mirror}: operations on single mirrors of a volume. */
 @Command(name = "mirror", description = "Moves the mirrors of a volume.")
-record MirrorCommands(Session session) {
+public record MirrorCommands(Session session) {
 
     @LongRunning(until = "the mirrors have moved", waits = false)
     @Command(

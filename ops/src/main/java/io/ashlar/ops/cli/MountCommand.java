@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "mount",
         description =
                 "Mounts a volume on this machine, now and at each boot. Needs root and systemd.")
-final class MountCommand implements Runnable {
+public final class MountCommand implements Runnable {
 
     static final Mounts MOUNTS = new Mounts(MountCommand::configuredDevice);
 
@@ -53,7 +53,7 @@ final class MountCommand implements Runnable {
             description = "The NBD addresses to try, in order (default: all live servers).")
     private List<HostPort> servers = new ArrayList<>();
 
-    MountCommand(Session session) {
+    public MountCommand(Session session) {
         this.session = session;
     }
 

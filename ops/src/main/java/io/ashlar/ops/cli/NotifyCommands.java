@@ -14,12 +14,12 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         description =
                 "Manages the mail addresses and webhooks that are told when a problem begins or ends.")
-final class NotifyCommands {
+public final class NotifyCommands {
 
     private final Session session;
     private final Receivers receivers;
 
-    NotifyCommands(Session session) {
+    public NotifyCommands(Session session) {
         this.session = session;
         this.receivers = new Receivers(session);
     }

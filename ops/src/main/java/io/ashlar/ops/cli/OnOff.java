@@ -1,7 +1,7 @@
 package io.ashlar.ops.cli;
 
 /** The value of an option that enables or disables a feature. */
-enum OnOff {
+public enum OnOff {
     ON,
     OFF
 }

@@ -4,7 +4,7 @@ import io.ashlar.ops.action.rewrite.OverwritePolicy;
 import picocli.CommandLine.Option;
 
 /** The options that turn off the safeguards of a command that overwrites a volume. */
-final class OverwriteOptions {
+public final class OverwriteOptions {
     @Option(
             names = "--force",
             description =
@@ -17,7 +17,7 @@ final class OverwriteOptions {
                     "Keeps no snapshot of the volume's old content, for example because the cluster has no free space for it.")
     private boolean noSnapshot;
 
-    OverwritePolicy policy() {
+    public OverwritePolicy policy() {
         return new OverwritePolicy(force, !noSnapshot);
     }
 }

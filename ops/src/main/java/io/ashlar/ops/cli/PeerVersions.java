@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Asks the metadata peers for their software versions. */
-final class PeerVersions {
+public final class PeerVersions {
 
     private PeerVersions() {}
 
     /** Returns the answer of each peer that runs or may run, by its id. */
-    static Map<String, Optional<String>> ask(
+    public static Map<String, Optional<String>> ask(
             GroupProbe probe, List<PeerState> peers, Answer.Status status) {
         List<HostPort> reachable =
                 peers.stream().filter(PeerState::isReachable).map(PeerState::address).toList();
@@ -34,7 +34,7 @@ final class PeerVersions {
     /**
      * Returns a peer's name in the form {@code id@host:port}, or its address if it is no member.
      */
-    static String name(PeerState peer, Answer.Status status) {
+    public static String name(PeerState peer, Answer.Status status) {
         String address = peer.address().toString();
         return status.peers().stream()
                 .filter(name -> name.endsWith("@" + address))

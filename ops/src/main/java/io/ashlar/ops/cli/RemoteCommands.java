@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "remote",
         addMethodSubcommands = false,
         description = "Adds, lists and removes the clusters from which this one pulls replicas.")
-record RemoteCommands(Session session) {
+public record RemoteCommands(Session session) {
 
     /** The options of {@code add} and {@code set}. */
     static final class Settings {

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
         name = "replication",
         addMethodSubcommands = false,
         description = "Replicates groups of volumes to another cluster, and fails over to it.")
-final class ReplicationCommands {
+public final class ReplicationCommands {
     /**
      * The replica reports its lag, so its content seems newer by the time that the report takes.
      */
@@ -97,7 +97,7 @@ final class ReplicationCommands {
         }
     }
 
-    ReplicationCommands(Session session) {
+    public ReplicationCommands(Session session) {
         this.session = session;
         this.groups = new ReplicationGroups(session);
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             "Resumes the volumes that wait for a server which has not returned after a power cut.",
             "It lists the volumes and asks once. They keep all flushed writes. The exit code is 1 if a volume stays unavailable."
         })
-final class ResumeCommand implements Callable<Integer> {
+public final class ResumeCommand implements Callable<Integer> {
 
     private final Session session;
     private final Confirmation confirmation;
@@ -47,7 +47,7 @@ final class ResumeCommand implements Callable<Integer> {
                     "The person responsible, who is recorded with the volumes (default: ${DEFAULT-VALUE}).")
     private String operator = "";
 
-    ResumeCommand(Session session, Confirmation confirmation) {
+    public ResumeCommand(Session session, Confirmation confirmation) {
         this.session = session;
         this.confirmation = confirmation;
     }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         name = "rewrite",
         addMethodSubcommands = false,
         description = "Lists, finishes and undoes interrupted reverts, restores and imports.")
-record RewriteCommands(Session session) {
+public record RewriteCommands(Session session) {
 
     private static final String FORCE = "Stops an attempt that still runs, instead of refusing.";
 

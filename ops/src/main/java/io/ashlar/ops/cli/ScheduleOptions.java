@@ -7,7 +7,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that schedules of all kinds have. */
-final class ScheduleOptions {
+public final class ScheduleOptions {
 
     @Option(
             names = "--every",
@@ -34,7 +34,7 @@ final class ScheduleOptions {
             description = "The weekday, for a period of whole weeks (default: monday).")
     private Optional<String> weekday = Optional.empty();
 
-    ScheduleChange change() {
+    public ScheduleChange change() {
         return new ScheduleChange(
                 every.orElseThrow().toString(), at.map(LocalTime::toString), timeZone, weekday);
     }

@@ -13,10 +13,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The arguments that say which volumes a schedule is for: their names, or labels. */
-final class ScheduleTarget {
+public final class ScheduleTarget {
 
     /** The description of the option that filters a list of schedules. */
-    static final String LIST_FILTER =
+    public static final String LIST_FILTER =
             "Lists only the schedules of volumes with this label. Repeat it to require several.";
 
     @Parameters(arity = "0..*", split = ",", paramLabel = "VOLUME")
@@ -32,7 +32,7 @@ final class ScheduleTarget {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    Selection selection() {
+    public Selection selection() {
         if (volumes.isEmpty() == labels.isEmpty()) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),

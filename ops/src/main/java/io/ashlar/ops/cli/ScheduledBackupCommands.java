@@ -25,10 +25,10 @@ import picocli.CommandLine.TypeConversionException;
  * The subcommands of {@code ashlar backup} that manage scheduled backups: {@code schedule}, {@code
  * schedules}, {@code unschedule}, {@code run} and {@code drill}.
  */
-final class ScheduledBackupCommands {
+public final class ScheduledBackupCommands {
     private ScheduledBackupCommands() {}
 
-    static List<Object> all(Session session) {
+    public static List<Object> all(Session session) {
         return List.of(
                 new Schedule(session),
                 new ListAll(session),

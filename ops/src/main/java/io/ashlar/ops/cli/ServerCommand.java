@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         description =
                 "Runs a storage server. The subcommands list, maintain, drain and remove servers.")
-final class ServerCommand implements Runnable, CheckedOptions {
+public final class ServerCommand implements Runnable, CheckedOptions {
 
     private final Session session;
 
@@ -257,7 +257,7 @@ final class ServerCommand implements Runnable, CheckedOptions {
             description = "A file to write once the server accepts clients.")
     private Optional<Path> readyFile = Optional.empty();
 
-    ServerCommand(Session session) {
+    public ServerCommand(Session session) {
         this.session = session;
     }
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
 /** One option for each {@link VolumeSetting}. */
-final class SettingOptions {
+public final class SettingOptions {
 
     private final Map<VolumeSetting, OptionSpec> options = new EnumMap<>(VolumeSetting.class);
 
@@ -49,7 +49,7 @@ final class SettingOptions {
     }
 
     /** Returns the values that the user has given. */
-    VolumeSettings given() {
+    public VolumeSettings given() {
         return VolumeSettings.from(setting ->
                 Optional.ofNullable(options.get(setting))
                         .<Object>map(OptionSpec::getValue)

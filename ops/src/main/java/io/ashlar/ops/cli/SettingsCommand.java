@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         description =
                 "Changes cluster-wide settings. Without options, shows the "
                         + "cluster's status and settings.")
-final class SettingsCommand implements Runnable {
+public final class SettingsCommand implements Runnable {
 
     private final Session session;
 
@@ -71,7 +71,7 @@ final class SettingsCommand implements Runnable {
                     "Whether deleted volumes may be purged early, and a replica's earlier points and scheduled snapshots deleted, to relieve a nearly full device (default: off in a new cluster).")
     private Optional<OnOff> deleteSnapshotsForSpace = Optional.empty();
 
-    SettingsCommand(Session session) {
+    public SettingsCommand(Session session) {
         this.session = session;
     }
 

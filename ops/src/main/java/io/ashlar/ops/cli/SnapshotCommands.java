@@ -64,7 +64,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Takes, schedules, lists, clones, compares and deletes snapshots, "
                         + "and reverts volumes to them.")
-record SnapshotCommands(Session session, Confirmation confirmation) {
+public record SnapshotCommands(Session session, Confirmation confirmation) {
 
     @LongRunning(
             until =

@@ -20,12 +20,12 @@ import picocli.CommandLine.Parameters;
         name = "source",
         addMethodSubcommands = false,
         description = "Shows and changes the sources of instant restores and live imports.")
-final class SourceCommands {
+public final class SourceCommands {
 
     private final Session session;
     private final VolumeSources sources;
 
-    SourceCommands(Session session) {
+    public SourceCommands(Session session) {
         this.session = session;
         this.sources = new VolumeSources(session);
     }

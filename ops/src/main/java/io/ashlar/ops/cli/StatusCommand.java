@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 
 /** {@code ashlar status}: queries the metadata group and, in parallel, each of its peers. */
 @Command(name = "status", description = "Shows the state of the cluster.")
-final class StatusCommand implements Runnable {
+public final class StatusCommand implements Runnable {
 
     /**
      * How long to wait for peers after the group has answered. Only a frozen peer uses all of it.
@@ -52,7 +52,7 @@ final class StatusCommand implements Runnable {
 
     private final Session session;
 
-    StatusCommand(Session session) {
+    public StatusCommand(Session session) {
         this.session = session;
     }
 

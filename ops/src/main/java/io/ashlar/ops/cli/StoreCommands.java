@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         name = "store",
         addMethodSubcommands = false,
         description = "Manages backup stores, with their keys, credentials and recovery kits.")
-final class StoreCommands {
+public final class StoreCommands {
     private static final String SAVE_KIT =
             "Where to write the recovery kit (default: NAME-recovery-kit.txt). No file is overwritten.";
 
@@ -41,7 +41,7 @@ final class StoreCommands {
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
-    StoreCommands(Session session) {
+    public StoreCommands(Session session) {
         this.session = session;
         this.stores = new NamedStores(session);
         this.registration = new StoreRegistration(session, session.warnings());

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = "Shows the current client I/O of each volume, the busiest first.")
-final class TopCommand implements Runnable {
+public final class TopCommand implements Runnable {
 
     private final Session session;
 
@@ -31,7 +31,7 @@ final class TopCommand implements Runnable {
         session.format(yes ? OutputFormat.JSON : session.format());
     }
 
-    TopCommand(Session session) {
+    public TopCommand(Session session) {
         this.session = session;
     }
 

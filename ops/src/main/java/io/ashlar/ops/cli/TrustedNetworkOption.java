@@ -8,18 +8,18 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The operator's consent to ports that other machines can use without authentication. */
-final class TrustedNetworkOption {
+public final class TrustedNetworkOption {
 
-    static final String NAME = "--trusted-network";
+    public static final String NAME = "--trusted-network";
 
     @Option(
             names = NAME,
             description =
                     "Allows ports without authentication on addresses other than loopback. Anyone who can reach them has access.")
-    boolean trusted;
+    public boolean trusted;
 
     /** Whether a port without authentication may listen on this address. */
-    boolean allows(HostPort address) {
+    public boolean allows(HostPort address) {
         return trusted || address.resolvesToLoopback();
     }
 
@@ -28,7 +28,7 @@ final class TrustedNetworkOption {
      *
      * @param remedy the configuration that turns authentication on
      */
-    Optional<Refusal> check(String option, HostPort address, String remedy) {
+    public Optional<Refusal> check(String option, HostPort address, String remedy) {
         return allows(address)
                 ? Optional.empty()
                 : Optional.of(
@@ -39,7 +39,7 @@ final class TrustedNetworkOption {
     }
 
     /** Refuses a port that cannot have authentication, unless it is allowed. */
-    void require(HostPort address, String exposed) {
+    public void require(HostPort address, String exposed) {
         if (!allows(address)) {
             throw new StorageException(
                     ErrorCode.INVALID,

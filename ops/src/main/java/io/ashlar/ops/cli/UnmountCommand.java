@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "unmount",
         description = "Unmounts and detaches a volume, also for later boots. Its data stays.")
-final class UnmountCommand implements Runnable {
+public final class UnmountCommand implements Runnable {
 
     private final Session session;
 
@@ -18,7 +18,7 @@ final class UnmountCommand implements Runnable {
             description = "The volume's name, or the path of its directory.")
     private String target = "";
 
-    UnmountCommand(Session session) {
+    public UnmountCommand(Session session) {
         this.session = session;
     }
 

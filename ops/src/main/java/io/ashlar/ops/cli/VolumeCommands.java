@@ -86,7 +86,7 @@ import picocli.CommandLine.Parameters;
         name = "volume",
         addMethodSubcommands = false,
         description = "Creates, lists, changes and deletes volumes.")
-record VolumeCommands(Session session) {
+public record VolumeCommands(Session session) {
 
     @Command(name = "create", description = "Creates an empty volume.")
     void create(

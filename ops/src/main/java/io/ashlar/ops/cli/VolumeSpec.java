@@ -3,14 +3,14 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.ByteSize;
 
 /** A volume that {@code ashlar dev} creates if it does not exist, given as {@code NAME:SIZE}. */
-record VolumeSpec(String name, ByteSize size) {
+public record VolumeSpec(String name, ByteSize size) {
 
     /**
      * Parses {@code NAME:SIZE}.
      *
      * @throws IllegalArgumentException if the text is malformed
      */
-    static VolumeSpec parse(String text) {
+    public static VolumeSpec parse(String text) {
         int colon = text.indexOf(':');
         if (colon < 1) {
             throw new IllegalArgumentException(

@@ -70,14 +70,14 @@ public record BalanceSummary(
                 + spread();
     }
 
-    String progress() {
+    public String progress() {
         return "%s in progress with %s left to copy"
                 .formatted(
                         Count.of(moves, "move"),
                         new ByteSize(Math.ceilDiv(leftBytes, 1 << 20) << 20));
     }
 
-    String spread() {
+    public String spread() {
         return "device fills differ by up to %d points".formatted(Math.round(spreadPercent));
     }
 }

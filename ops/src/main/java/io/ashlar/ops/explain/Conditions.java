@@ -60,7 +60,7 @@ public final class Conditions {
                 .toList();
     }
 
-    static boolean isPublishedToHosts(VolumeView view) {
+    public static boolean isPublishedToHosts(VolumeView view) {
         return !view.volume().publications().hosts().isEmpty()
                 || view.namedSnapshots().stream()
                         .anyMatch(row -> !row.publications().hosts().isEmpty());

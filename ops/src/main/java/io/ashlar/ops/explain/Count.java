@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Formats counts, lists and durations as English phrases. */
-final class Count {
+public final class Count {
 
     /** The number of names shown before a list is abbreviated. */
     private static final int NAMED = 5;
@@ -15,17 +15,17 @@ final class Count {
     private Count() {}
 
     /** For example {@code 1 mirror}, {@code 3 mirrors}. */
-    static String of(long number, String noun) {
+    public static String of(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     /** For example {@code a, b and c}. */
-    static String list(Collection<?> things) {
+    public static String list(Collection<?> things) {
         return join(things, " and ");
     }
 
     /** For example {@code a, b or c}. */
-    static String alternatives(Collection<?> things) {
+    public static String alternatives(Collection<?> things) {
         return join(things, " or ");
     }
 
@@ -40,7 +40,7 @@ final class Count {
     }
 
     /** Lists the first few names and counts the rest. */
-    static String names(List<String> all, String noun) {
+    public static String names(List<String> all, String noun) {
         if (all.size() <= NAMED + 1) { // avoids "and 1 other"
             return list(all);
         }
@@ -50,7 +50,7 @@ final class Count {
     }
 
     /** Formats a duration in the largest unit that divides it evenly. */
-    static String duration(Duration time) {
+    public static String duration(Duration time) {
         long seconds = time.toSeconds();
         if (seconds >= 3600 && seconds % 3600 == 0) {
             return of(seconds / 3600, "hour");

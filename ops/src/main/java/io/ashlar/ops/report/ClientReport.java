@@ -75,7 +75,7 @@ public record ClientReport(
     }
 
     /** Names the only client, or counts several, for a cell of a table. */
-    static String summary(Optional<List<ClientReport>> clients) {
+    public static String summary(Optional<List<ClientReport>> clients) {
         return clients.map(all ->
                         all.size() > 1
                                 ? all.size() + " clients"

@@ -114,7 +114,7 @@ public record ClusterVersions(List<Processes> versions) {
     }
 
     /** Returns the one version of all processes, or else the processes of each version. */
-    String text() {
+    public String text() {
         if (versions.size() > 1) {
             return (upgradeUnfinished() ? "upgrade unfinished: " : "") + details();
         }

@@ -41,7 +41,7 @@ public record DeletedSnapshotsReport(List<Snapshot> snapshots) implements Report
     }
 
     /** Formats the first few names, and counts the others. */
-    static String cell(List<String> names) {
+    public static String cell(List<String> names) {
         int shown = Math.min(SHOWN, names.size());
         return String.join(", ", names.subList(0, shown))
                 + (shown < names.size() ? " and " + (names.size() - shown) + " more" : "");

@@ -39,15 +39,15 @@ public record LastBackup(String name, String store, String at, long ageSeconds) 
      * The current time by the leader's clock, or by this machine's clock if a newly elected leader
      * has not supplied one.
      */
-    static long now(Answer.Jobs answer) {
+    public static long now(Answer.Jobs answer) {
         return answer.nowMillis() == 0 ? System.currentTimeMillis() : answer.nowMillis();
     }
 
-    static String time(long millis) {
+    public static String time(long millis) {
         return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    static long age(long millis, long now) {
+    public static long age(long millis, long now) {
         return Math.max(0, now - millis) / 1000;
     }
 

@@ -14,7 +14,7 @@ package io.ashlar.ops.report;
 public record PeerReport(
         String peer, boolean reachable, String role, boolean caughtUp, long entriesBehind) {
 
-    String text() {
+    public String text() {
         return peer.replaceFirst("@.*", "")
                 + " "
                 + role

@@ -85,7 +85,7 @@ public record ReplicationReport(
                     .map(lag -> new Summary(all.groups().size(), lag / 1000));
         }
 
-        String text() {
+        public String text() {
             return "\nreplicas  %d %s, at most %d s behind"
                     .formatted(groups, groups == 1 ? "group" : "groups", maxLagSeconds);
         }

@@ -89,7 +89,7 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
     }
 
     /** Formats an age in the largest unit that gives a value of at least two. */
-    static String age(long seconds) {
+    public static String age(long seconds) {
         Duration age = Duration.ofSeconds(seconds);
         if (age.toDays() >= 2) {
             return age.toDays() + "d";

@@ -190,7 +190,7 @@ public record SpaceReport(
                 Optional.of(answer.next()).filter(cursor -> !cursor.isEmpty()));
     }
 
-    static String size(Optional<Long> bytes) {
+    public static String size(Optional<Long> bytes) {
         return bytes.map(known -> new ByteSize(known).toString()).orElse("unknown");
     }
 

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** A text table with a heading line and left-aligned columns separated by two spaces. */
-final class TextTable {
+public final class TextTable {
 
     private final List<List<String>> lines = new ArrayList<>();
     private final int columns;
     private final int[] widths;
 
-    TextTable(String... headings) {
+    public TextTable(String... headings) {
         columns = headings.length;
         widths = new int[columns];
         lines.add(List.of(headings));
     }
 
     /** Adds a row. An empty cell is shown as a dash, so that scripts can count columns. */
-    TextTable row(Object... cells) {
+    public TextTable row(Object... cells) {
         if (cells.length != columns) {
             throw new IllegalArgumentException(cells.length + " cells for " + columns + " columns");
         }
@@ -33,7 +33,7 @@ final class TextTable {
     }
 
     /** Returns the lines added since the last call. Columns never shrink between calls. */
-    String take() {
+    public String take() {
         String text = toString();
         lines.clear();
         return text;

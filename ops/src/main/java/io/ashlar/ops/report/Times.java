@@ -7,7 +7,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
 /** Formats local times. All other printed times are in ISO 8601 form, and end in Z. */
-final class Times {
+public final class Times {
 
     /** It uses offsets, because abbreviations such as IST name several zones. */
     private static final DateTimeFormatter LOCAL =
@@ -19,7 +19,7 @@ final class Times {
     private Times() {}
 
     /** Formats a time in this machine's zone, as in {@code 2026-07-01 14:00:00 UTC+02:00}. */
-    static String local(Instant time) {
+    public static String local(Instant time) {
         return LOCAL.format(time.atZone(ZoneId.systemDefault()));
     }
 }

@@ -19,7 +19,7 @@ public record Warning(String kind, String subject, String message) {
     }
 
     /** Formats warnings as lines to append to a command's output. */
-    static String text(List<Warning> warnings) {
+    public static String text(List<Warning> warnings) {
         return warnings.stream()
                 .map(warning -> "\nwarning: " + warning.message)
                 .collect(Collectors.joining());

@@ -55,7 +55,7 @@ class BackupHoldsCliTest extends CommandRunner {
     }
 
     @Override
-    JsonNode json(String line) throws IOException {
+    public JsonNode json(String line) throws IOException {
         return Json.MAPPER.readTree(run(0, line + " -o json"));
     }
 

@@ -34,13 +34,13 @@ public class CommandRunner {
 
     private static final Pattern ADVICE = Pattern.compile("'ashlar ([^']+)'");
 
-    final Map<String, String> environment = new HashMap<>();
-    Session.Connector connector =
+    public final Map<String, String> environment = new HashMap<>();
+    public Session.Connector connector =
             (_, _) -> {
                 throw new IllegalStateException("this test has no cluster");
             };
-    String out = "";
-    String err = "";
+    public String out = "";
+    public String err = "";
 
     /** Both streams, in the order of printing. */
     private final StringWriter printed = new StringWriter();
@@ -51,7 +51,7 @@ public class CommandRunner {
         return runner;
     }
 
-    final void connectTo(MetadataClient cluster) {
+    public final void connectTo(MetadataClient cluster) {
         connector = InMemoryGroup.of(cluster);
         environment.put(Session.GROUP_VARIABLE, "127.0.0.1:" + PEER.getLocalPort());
     }
@@ -93,7 +93,7 @@ public class CommandRunner {
     }
 
     /** Returns the exit code. */
-    final int run(String... words) {
+    public final int run(String... words) {
         Writer output = new Capture();
         Writer errors = new Capture();
         printed.getBuffer().setLength(0);
@@ -103,11 +103,11 @@ public class CommandRunner {
         return code;
     }
 
-    int run(String line) {
+    public int run(String line) {
         return run(line.split(" "));
     }
 
-    final String printed() {
+    public final String printed() {
         return printed.toString();
     }
 
@@ -137,33 +137,33 @@ public class CommandRunner {
     }
 
     /** Returns the standard output, which must contain the parts. */
-    final String succeeds(String line, String... parts) {
+    public final String succeeds(String line, String... parts) {
         ashlar(line);
         assertContains(out, parts);
         return out;
     }
 
     /** Requires the exit code 1, and the reason on the standard error. */
-    final void fails(String reason, String line) {
+    public final void fails(String reason, String line) {
         fails(1, reason, line);
     }
 
-    final void fails(int code, String reason, String line) {
+    public final void fails(int code, String reason, String line) {
         ashlar(code, line);
         assertContains(err, reason);
     }
 
     /** Parses the output of a line that asks for JSON. */
-    JsonNode json(String line) throws IOException {
+    public JsonNode json(String line) throws IOException {
         return Json.MAPPER.readTree(succeeds(line));
     }
 
     /** Returns the command lines that a message advises, without the word "ashlar". */
-    static List<String> advisedCommands(String message) {
+    public static List<String> advisedCommands(String message) {
         return ADVICE.matcher(message).results().map(found -> found.group(1)).toList();
     }
 
-    static void assertContains(String text, String... parts) {
+    public static void assertContains(String text, String... parts) {
         for (String part : parts) {
             assertTrue(text.contains(part), () -> "no '" + part + "' in:\n" + text);
         }

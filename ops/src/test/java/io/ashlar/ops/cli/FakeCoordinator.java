@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Does the work of the coordinators of a {@link FakeSite}, through the commands that they send. */
-final class FakeCoordinator {
+public final class FakeCoordinator {
 
     private final Catalog catalog;
     private final Map<ServerId, FakeServer> servers;
@@ -31,7 +31,7 @@ final class FakeCoordinator {
     private final Map<MirrorId, Long> heads = new HashMap<>();
 
     /** Whether takeovers, resyncs and flattens are held back. */
-    boolean paused;
+    public boolean paused;
 
     FakeCoordinator(Catalog catalog, Map<ServerId, FakeServer> servers) {
         this.catalog = catalog;

@@ -31,46 +31,46 @@ import java.util.Set;
 import java.util.UUID;
 
 /** The state of one server of a {@link FakeSite}, and what it reports. */
-final class FakeServer {
+public final class FakeServer {
 
-    static final long CAPACITY = 100L << 30;
+    public static final long CAPACITY = 100L << 30;
 
     /** One device. */
-    static final class Disk {
-        final DeviceId id = new DeviceId(UUID.randomUUID());
+    public static final class Disk {
+        public final DeviceId id = new DeviceId(UUID.randomUUID());
         final String path;
-        boolean hung;
-        boolean fileSystemFull;
+        public boolean hung;
+        public boolean fileSystemFull;
 
         Disk(String path) {
             this.path = path;
         }
     }
 
-    final ServerId id;
-    final List<Disk> disks = new ArrayList<>();
-    final Set<MasterId> keys = new HashSet<>();
+    public final ServerId id;
+    public final List<Disk> disks = new ArrayList<>();
+    public final Set<MasterId> keys = new HashSet<>();
     final Set<MirrorId> suspects = new HashSet<>();
-    final List<DamagedPage> damaged = new ArrayList<>();
+    public final List<DamagedPage> damaged = new ArrayList<>();
     private final UUID identity = UUID.randomUUID();
-    HostPort address;
+    public HostPort address;
     long nonce;
     boolean up;
-    boolean firewalled;
-    boolean starved;
-    final List<AttachedClient> clients = new ArrayList<>();
+    public boolean firewalled;
+    public boolean starved;
+    public final List<AttachedClient> clients = new ArrayList<>();
 
     /** The servers with which it cannot exchange large packets. */
-    final Set<String> smallMtuWith = new HashSet<>();
+    public final Set<String> smallMtuWith = new HashSet<>();
 
-    boolean nvme;
-    final Map<HostSubsystem, NvmeConnection> connections = new HashMap<>();
+    public boolean nvme;
+    public final Map<HostSubsystem, NvmeConnection> connections = new HashMap<>();
 
     /** Whether it runs a version that reports no device checks. */
-    boolean outdated;
+    public boolean outdated;
 
     /** What it reports about its copies. */
-    ServerLoad copies = ServerLoad.NONE;
+    public ServerLoad copies = ServerLoad.NONE;
 
     FakeServer(ServerId id, HostPort address) {
         this.id = id;
@@ -79,15 +79,15 @@ final class FakeServer {
     }
 
     /** Adds a disk for the next start. Its path must be quoted in a shell. */
-    void addDisk() {
+    public void addDisk() {
         disks.add(new Disk("/mnt/%s's disk $%d".formatted(id, disks.size())));
     }
 
-    Disk disk() {
+    public Disk disk() {
         return disks.getFirst();
     }
 
-    Holder process() {
+    public Holder process() {
         return new Holder(id, nonce);
     }
 

@@ -50,39 +50,39 @@ import java.util.stream.Collectors;
  * An in-memory cluster: the real catalog, repairs and balancer, with fake servers. After each
  * change, they all run until nothing is left to do.
  */
-final class FakeSite implements MetadataClient {
+public final class FakeSite implements MetadataClient {
 
-    static final String PEER = "m1@127.0.0.1:1";
+    public static final String PEER = "m1@127.0.0.1:1";
     private static final int MAX_ROUNDS = 100;
 
     private long now = 1_800_000_000_000L;
-    final Catalog catalog =
+    public final Catalog catalog =
             new Catalog(new ClusterId(new UUID(1, 2)), Duration.ofSeconds(2), () -> now);
     private final Map<ServerId, FakeServer> servers = new TreeMap<>();
-    final FakeCoordinator coordinator = new FakeCoordinator(catalog, servers);
+    public final FakeCoordinator coordinator = new FakeCoordinator(catalog, servers);
     private final Reachability heard = new Reachability();
     private final Repairs repairs = new Repairs();
     private final Balancer balancer = new Balancer();
     private final List<Socket> ports = new ArrayList<>();
 
     /** The address of the metadata group, which commands probe. */
-    final HostPort address = closedPort();
+    public final HostPort address = closedPort();
 
     /** The metadata peers, and those that do not answer the leader. They are never contacted. */
-    final List<String> peers = new ArrayList<>(List.of(PEER));
+    public final List<String> peers = new ArrayList<>(List.of(PEER));
 
-    final Set<String> peersDown = new HashSet<>();
+    public final Set<String> peersDown = new HashSet<>();
 
-    final Set<String> slowPeers = new HashSet<>();
+    public final Set<String> slowPeers = new HashSet<>();
 
     /** The bytes in each mirror of a volume. */
     private final Map<VolumeId, Long> written = new HashMap<>();
 
     /** Runs after each command of a client. It may throw, which loses the reply. */
-    Consumer<Command> afterCommand = _ -> {};
+    public Consumer<Command> afterCommand = _ -> {};
 
     /** Runs before each query of a client. */
-    Consumer<Query> beforeQuery = _ -> {};
+    public Consumer<Query> beforeQuery = _ -> {};
 
     FakeSite(int count) {
         for (int i = 0; i < count; i++) {
@@ -97,18 +97,18 @@ final class FakeSite implements MetadataClient {
         return new HostPort(socket.getLocalAddress().getHostAddress(), socket.getLocalPort());
     }
 
-    void addServer() {
+    public void addServer() {
         ServerId id = new ServerId("server-" + (servers.size() + 1));
         servers.put(id, new FakeServer(id, closedPort()));
         start(id.name());
     }
 
-    FakeServer server(String name) {
+    public FakeServer server(String name) {
         return Objects.requireNonNull(servers.get(new ServerId(name)), name);
     }
 
     /** Starts or restarts a server. */
-    void start(String name) {
+    public void start(String name) {
         FakeServer server = server(name);
         if (server.up) {
             accept(new Command.ExpireServer(server.id, server.nonce));
@@ -123,7 +123,7 @@ final class FakeSite implements MetadataClient {
         settle();
     }
 
-    void stop(String... names) {
+    public void stop(String... names) {
         for (String name : names) {
             FakeServer server = server(name);
             server.up = false;
@@ -133,36 +133,36 @@ final class FakeSite implements MetadataClient {
     }
 
     /** Changes a running server. */
-    void change(String name, Consumer<FakeServer> change) {
+    public void change(String name, Consumer<FakeServer> change) {
         change.accept(server(name));
         settle();
     }
 
-    void changeAll(Consumer<FakeServer> change) {
+    public void changeAll(Consumer<FakeServer> change) {
         servers.values().forEach(change);
         settle();
     }
 
     /** Stops servers with a loss of their unflushed writes. */
-    void cutPower(String... names) {
+    public void cutPower(String... names) {
         for (String name : names) {
             mirrorsOn(server(name)).forEach(at -> server(name).suspects.add(at.mirror()));
         }
         stop(names);
     }
 
-    void failDisk(String name) {
+    public void failDisk(String name) {
         accept(new Command.ReportDevice(server(name).id, server(name).disk().id, true));
         settle();
     }
 
     /** Restarts a server with an empty disk at the path of its first one. */
-    void replaceDisk(String name) {
+    public void replaceDisk(String name) {
         server(name).disks.set(0, new FakeServer.Disk(server(name).disk().path));
         start(name);
     }
 
-    void rollBack(String name) {
+    public void rollBack(String name) {
         FakeServer server = server(name);
         List<InSyncMirror> mirrors = new ArrayList<>();
         for (LocationRow at : mirrorsOn(server)) {
@@ -176,43 +176,43 @@ final class FakeSite implements MetadataClient {
     }
 
     /** Writes to a volume, after which each of its mirrors has this size. */
-    void write(String volume, long bytes) {
+    public void write(String volume, long bytes) {
         written.put(view(volume).volume().id(), bytes);
         coordinator.write(view(volume).volume());
         settle();
     }
 
-    VolumeView view(String volume) {
+    public VolumeView view(String volume) {
         return catalog.volume(volume);
     }
 
     /** Returns the server of a mirror of the volume's first extent. */
-    String holder(String volume, int index) {
+    public String holder(String volume, int index) {
         MirrorId mirror = view(volume).extents().getFirst().mirrors().get(index);
         return catalog.tables().locations().get(mirror).orElseThrow().server().name();
     }
 
-    long now() {
+    public long now() {
         return now;
     }
 
-    void pass(Duration time) {
+    public void pass(Duration time) {
         now += time.toMillis();
         settle();
     }
 
     /** Applies a command of a daemon. */
-    void accept(Command command) {
+    public void accept(Command command) {
         Answer answer = catalog.submit(command);
         assertFalse(answer instanceof Answer.Rejected, answer::toString);
     }
 
     /** Returns the rows that commands can change, for comparison. */
-    String rows() {
+    public String rows() {
         return catalog.tables().volumes().rows() + " " + catalog.tables().extents().rows();
     }
 
-    synchronized void settle() {
+    public synchronized void settle() {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             servers.values().stream().filter(server -> server.up).forEach(this::report);
             long nanos = Duration.ofMillis(now).toNanos();

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows the paths of an NVMe host, and carries out the advice for them. */
-class HostRemediesTest extends Remedies {
+public class HostRemediesTest extends Remedies {
 
     private static final String HOST = "nqn.2026-12.com.example:ann's$host";
     private static final String CONNECT_ALL =

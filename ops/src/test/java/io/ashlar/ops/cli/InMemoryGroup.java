@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * a probe would fail any request that a busy machine delays.
  */
 @FunctionalInterface
-interface InMemoryGroup extends Session.Connector {
+public interface InMemoryGroup extends Session.Connector {
 
     static InMemoryGroup of(MetadataClient group) {
         return (_, _) -> group;

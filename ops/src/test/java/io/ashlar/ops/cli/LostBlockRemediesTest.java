@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Servers report bad blocks, and the test carries out the advice on those that are lost. */
-class LostBlockRemediesTest extends Remedies {
+public class LostBlockRemediesTest extends Remedies {
 
     private static final long CURRENT = DamagedPage.CURRENT;
 

@@ -18,14 +18,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 
 /** Runs commands against a {@link FakeSite} with three servers. */
-abstract class OnFakeSite extends CommandRunner {
+public abstract class OnFakeSite extends CommandRunner {
 
-    static final long GIB = 1L << 30;
-    static final MasterId MASTER = new MasterId("2026", "0123456789abcdef");
+    public static final long GIB = 1L << 30;
+    public static final MasterId MASTER = new MasterId("2026", "0123456789abcdef");
 
-    final FakeSite site = new FakeSite(3);
+    public final FakeSite site = new FakeSite(3);
 
-    OnFakeSite() {
+    public OnFakeSite() {
         connectTo(site);
         environment.put(Session.GROUP_VARIABLE, site.address.toString());
     }
@@ -36,16 +36,16 @@ abstract class OnFakeSite extends CommandRunner {
     }
 
     @Override
-    int run(String line) {
+    public int run(String line) {
         return run(words(line));
     }
 
-    JsonNode json(int code, String line) throws IOException {
+    public JsonNode json(int code, String line) throws IOException {
         return Json.MAPPER.readTree(ashlar(code, line + " -o json"));
     }
 
     /** Splits a line as a shell does, and fails if a shell would expand any of it. */
-    static String[] words(String line) {
+    public static String[] words(String line) {
         assertTrue(line.matches("(\\\\.|[\\w @%+=:,./~-])*"), () -> "not safe in a shell: " + line);
         return Pattern.compile("(\\\\.|[^ ])+")
                 .matcher(line)
@@ -54,11 +54,11 @@ abstract class OnFakeSite extends CommandRunner {
                 .toArray(String[]::new);
     }
 
-    void create(String name, int mirrors) {
+    public void create(String name, int mirrors) {
         ashlar("volume create %s --size 1GiB --mirrors %d".formatted(name, mirrors));
     }
 
-    void createEncrypted(String name, int mirrors) {
+    public void createEncrypted(String name, int mirrors) {
         site.changeAll(server -> server.keys.add(MASTER));
         WrappedKey key = new WrappedKey(UUID.randomUUID(), MASTER, "c2VhbGVk");
         site.submit(
@@ -71,14 +71,14 @@ abstract class OnFakeSite extends CommandRunner {
     }
 
     /** Creates a clone with one mirror, on a server that has no mirror of its parent. */
-    void cloneElsewhere(String parent, String clone) {
+    public void cloneElsewhere(String parent, String clone) {
         ashlar("snapshot create %s@s".formatted(parent));
         ashlar("snapshot clone %s@s %s --mirrors 1".formatted(parent, clone));
         assertFalse(site.view(parent).servers().containsKey(new ServerId(site.holder(clone, 0))));
     }
 
     /** All servers lose power, and all but server-3 return. */
-    void loseTheSite() {
+    public void loseTheSite() {
         site.cutPower("server-1", "server-2", "server-3");
         site.start("server-1");
         site.start("server-2");

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.TestInfo;
 
 /** Finds advice in the output of commands, and carries it out. */
-abstract class Remedies extends OnFakeSite {
+public abstract class Remedies extends OnFakeSite {
 
     /** The kinds of findings whose remedy a test carries out. */
     @Retention(RetentionPolicy.RUNTIME)
-    @interface Covers {
+    public @interface Covers {
         /** Simple names of the records in {@code Cause}. */
         String[] causes() default {};
 
@@ -41,7 +41,7 @@ abstract class Remedies extends OnFakeSite {
         ProblemKind[] problems() default {};
     }
 
-    static final String RESTART = "(?:[Rr]estart|Start|[Bb]ring back) (server-\\d)";
+    public static final String RESTART = "(?:[Rr]estart|Start|[Bb]ring back) (server-\\d)";
 
     private static final Pattern COMMAND = Pattern.compile("'ashlar ((?:\\\\.|[^'\\\\])+)'");
 
@@ -60,7 +60,7 @@ abstract class Remedies extends OnFakeSite {
     }
 
     /** Returns the finding or warning with this phrase that a command prints. */
-    Advice finding(String line, String phrase) {
+    public Advice finding(String line, String phrase) {
         ((Answer.Status) site.ask(new Query.ShowStatus()))
                 .problems()
                 .forEach(problem -> seen.add(ProblemKind.withId(problem.kind()).orElseThrow()));
@@ -111,21 +111,21 @@ abstract class Remedies extends OnFakeSite {
                 .anyMatch(("'ashlar " + command + "'")::matches);
     }
 
-    void assertComplete(String command) {
+    public void assertComplete(String command) {
         assertFalse(command.matches(".*\\b[A-Z]{2,}\\b.*"), () -> "a placeholder in: " + command);
         String[] words = words(command);
         assertDoesNotThrow(() -> commands(words).parseArgs(words), command);
     }
 
-    void assertHealthy() {
+    public void assertHealthy() {
         assertContains(ashlar("explain"), "the cluster is healthy");
     }
 
     /** One printed finding. */
-    final class Advice {
+    public final class Advice {
         private final String line;
         private final String phrase;
-        final String text;
+        public final String text;
 
         private Advice(String line, String phrase, String text) {
             this.line = line;
@@ -134,11 +134,11 @@ abstract class Remedies extends OnFakeSite {
         }
 
         /** Returns the first quoted command that begins with these words. */
-        String command(String start) {
+        public String command(String start) {
             return commands(start).getFirst();
         }
 
-        List<String> commands(String start) {
+        public List<String> commands(String start) {
             List<String> found =
                     COMMAND.matcher(text)
                             .results()
@@ -149,13 +149,13 @@ abstract class Remedies extends OnFakeSite {
             return found;
         }
 
-        Advice run(String start) {
+        public Advice run(String start) {
             ashlar(command(start));
             return this;
         }
 
         /** Does a physical step for each match of the pattern, whose last group is its subject. */
-        Advice perform(String pattern, Consumer<String> step) {
+        public Advice perform(String pattern, Consumer<String> step) {
             List<MatchResult> found = Pattern.compile(pattern).matcher(text).results().toList();
             assertFalse(found.isEmpty(), () -> "no '" + pattern + "' in:\n" + text);
             found.forEach(match -> step.accept(match.group(match.groupCount())));
@@ -163,14 +163,14 @@ abstract class Remedies extends OnFakeSite {
         }
 
         /** Checks that the finding asks for nothing, and lets the cluster work. */
-        Advice await() {
+        public Advice await() {
             assertFalse(text.contains("to do"), text);
             site.coordinator.paused = false;
             site.settle();
             return this;
         }
 
-        void assertGone() {
+        public void assertGone() {
             String printed = ashlar(line);
             assertFalse(printed.contains(phrase), printed);
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Carries out the advice on replication. The test plays the other cluster. */
-class ReplicationRemediesTest extends Remedies {
+public class ReplicationRemediesTest extends Remedies {
     private static final String ADD_REMOTE =
             "remote add dr --url https://dr.example --token-file /token";
 

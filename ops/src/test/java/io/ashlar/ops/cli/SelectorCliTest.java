@@ -29,7 +29,7 @@ class SelectorCliTest extends CommandRunner {
     }
 
     @Override
-    JsonNode json(String line) throws IOException {
+    public JsonNode json(String line) throws IOException {
         return super.json("-o json " + line);
     }
 

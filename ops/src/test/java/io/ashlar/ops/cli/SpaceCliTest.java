@@ -108,14 +108,14 @@ class SpaceCliTest extends CommandRunner {
     }
 
     @Override
-    int run(String line) {
+    public int run(String line) {
         int code = super.run(line);
         out = out.replaceAll(" +", " ");
         return code;
     }
 
     @Override
-    JsonNode json(String line) throws IOException {
+    public JsonNode json(String line) throws IOException {
         return super.json("-o json " + line);
     }
 

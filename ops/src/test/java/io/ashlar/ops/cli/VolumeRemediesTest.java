@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Carries out the advice for volumes that are blocked, or may be. */
-class VolumeRemediesTest extends Remedies {
+public class VolumeRemediesTest extends Remedies {
 
     /** Leaves the last writes only on the first of two mirrors, and returns its server. */
     private String loseTheLastWrites(String volume) {

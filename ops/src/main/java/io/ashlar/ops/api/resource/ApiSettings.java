@@ -26,7 +26,7 @@ public record ApiSettings(
     }
 
     /** Generates the key of a new volume, if it is to be encrypted. */
-    Optional<WrappedKey> newKey(boolean encrypted) {
+    public Optional<WrappedKey> newKey(boolean encrypted) {
         if (encrypted && masterKey.isEmpty()) {
             throw new StorageException(
                     ErrorCode.LOCKED,
@@ -36,7 +36,7 @@ public record ApiSettings(
     }
 
     /** Looks up the stores that a request may use. */
-    OfferedStores offered(Call call) {
+    public OfferedStores offered(Call call) {
         return OfferedStores.of(this, call.unfiltered());
     }
 }

@@ -44,7 +44,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The routes that make, list, verify, restore and delete backups in the configured stores. */
-final class BackupRoutes {
+public final class BackupRoutes {
 
     private static final String ALL = "/v1/backup-stores/{store}/volumes/{volume}/backups";
     private static final String ONE = ALL + "/{backup}";
@@ -146,13 +146,13 @@ final class BackupRoutes {
      */
     private final SharedStores listedStores = new SharedStores(() -> true);
 
-    BackupRoutes(ApiSettings settings, JobRunner jobs) {
+    public BackupRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
         this.redaction = new PathRedaction(settings);
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET /v1/backup-stores",
@@ -221,7 +221,7 @@ final class BackupRoutes {
     }
 
     /** Returns the listings that the command line needs besides the jobs. */
-    List<Route> forCommandLine() {
+    public List<Route> forCommandLine() {
         return List.of(
                 Route.of("POST " + RelayMessages.BACKUPS, "relayBackups", READ, "Lists backups.")
                         .answers(

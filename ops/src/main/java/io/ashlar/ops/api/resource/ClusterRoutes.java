@@ -33,7 +33,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** The routes that describe the cluster as a whole, and the caller's token. */
-final class ClusterRoutes {
+public final class ClusterRoutes {
 
     record Cluster(
             String id,
@@ -104,7 +104,7 @@ final class ClusterRoutes {
 
     private ClusterRoutes() {}
 
-    static List<Route> routes() {
+    public static List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET /v1/cluster",

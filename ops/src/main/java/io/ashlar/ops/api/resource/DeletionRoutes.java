@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The routes that protect volumes from deletion, and list, undelete and purge deleted ones. */
-final class DeletionRoutes {
+public final class DeletionRoutes {
 
     record DeletedVolume(
             @JsonPropertyDescription(
@@ -58,7 +58,7 @@ final class DeletionRoutes {
 
     private DeletionRoutes() {}
 
-    static List<Route> routes() {
+    public static List<Route> routes() {
         return List.of(
                 Route.of(
                                 "PUT /v1/volumes/{volume}/delete-protection",

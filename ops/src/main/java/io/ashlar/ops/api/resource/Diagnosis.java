@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** What {@code ashlar explain} says about a volume, as the API shows it. */
-record Diagnosis(
+public record Diagnosis(
         @JsonPropertyDescription(
                         "`stopped`, `unknown`, `at-risk`, `degraded`, `notice` or `healthy`.")
                 String urgency,
@@ -34,7 +34,7 @@ record Diagnosis(
                     String action,
             @JsonPropertyDescription("In the order of its command.") List<String> arguments) {}
 
-    static Diagnosis of(Explanation explanation) {
+    public static Diagnosis of(Explanation explanation) {
         return new Diagnosis(
                 word(explanation.urgency()),
                 explanation.findings().stream().map(Diagnosis::symptom).toList(),

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The routes that read the cluster's event log, in pages or as a stream. */
-final class EventRoutes {
+public final class EventRoutes {
 
     private static final int READ_AT_ONCE = 1000;
 
@@ -35,7 +35,7 @@ final class EventRoutes {
 
     private EventRoutes() {}
 
-    static List<Route> routes() {
+    public static List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET /v1/events",

@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * The routes for the keys of NVMe hosts. A token has access to the keys whose prefixes it covers.
  */
-final class HostKeyRoutes {
+public final class HostKeyRoutes {
 
     private static final String ALL = "/v1/host-keys";
     private static final String ONE = ALL + "/{host}";
@@ -31,7 +31,7 @@ final class HostKeyRoutes {
 
     private HostKeyRoutes() {}
 
-    static List<Route> routes() {
+    public static List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET " + ALL,

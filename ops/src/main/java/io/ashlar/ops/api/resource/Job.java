@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** A long operation, which an API instance runs in the background. */
-record Job(
+public record Job(
         String id,
         @JsonPropertyDescription("The `operationId` of the request that started it.") String kind,
         Optional<String> volume,
@@ -37,7 +37,7 @@ record Job(
                 Optional<Boolean> cancelled)
         implements Located {
 
-    static Job of(OperationRow row, long nowMillis) {
+    public static Job of(OperationRow row, long nowMillis) {
         ApiJobsReport.Row job = ApiJobsReport.Row.of(row, nowMillis);
         return new Job(
                 job.id(),

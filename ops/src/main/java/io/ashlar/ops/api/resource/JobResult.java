@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What a job has done. Which fields it has depends on the job's kind. */
-record JobResult(
+public record JobResult(
         @JsonPropertyDescription("The bytes that it copied or freed.") Optional<Long> bytes,
         @JsonPropertyDescription("The name of the backup that it made.") Optional<String> backup,
         @JsonPropertyDescription(
@@ -14,19 +14,19 @@ record JobResult(
                 Optional<String> keptSnapshot,
         List<String> warnings) {
 
-    static final JobResult NONE =
+    public static final JobResult NONE =
             new JobResult(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
-    static JobResult ofBytes(long bytes) {
+    public static JobResult ofBytes(long bytes) {
         return new JobResult(Optional.of(bytes), Optional.empty(), Optional.empty(), List.of());
     }
 
-    static JobResult backedUp(String backup, long bytes) {
+    public static JobResult backedUp(String backup, long bytes) {
         return new JobResult(Optional.of(bytes), Optional.of(backup), Optional.empty(), List.of());
     }
 
     /** {@code kept} has the form {@code VOLUME@SNAPSHOT}. */
-    static JobResult overwritten(long bytes, Optional<String> kept) {
+    public static JobResult overwritten(long bytes, Optional<String> kept) {
         return new JobResult(
                 Optional.of(bytes),
                 Optional.empty(),

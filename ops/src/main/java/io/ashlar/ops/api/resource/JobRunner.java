@@ -22,10 +22,10 @@ import java.util.function.Function;
 public final class JobRunner implements AutoCloseable {
 
     /** An operation whose job may create its volume. */
-    static final String RESTORE = "restoreBackup";
+    public static final String RESTORE = "restoreBackup";
 
     /** An operation whose job creates its volume. */
-    static final String IMPORT = "importVolume";
+    public static final String IMPORT = "importVolume";
 
     private static final int MAX_JOBS = 64;
     private static final Duration CLEANUP_TIME = Duration.ofSeconds(2);
@@ -54,7 +54,7 @@ public final class JobRunner implements AutoCloseable {
      *
      * @param store returns the location of the job's backup store; empty if it uses none
      */
-    Job startCopy(
+    public Job startCopy(
             Call call,
             String volume,
             Function<RunningJob, String> store,
@@ -88,7 +88,7 @@ public final class JobRunner implements AutoCloseable {
      *
      * @param volume the volume that the job changes; empty if there is none
      */
-    Job start(Call call, String volume, Function<RunningJob, JobResult> work) {
+    public Job start(Call call, String volume, Function<RunningJob, JobResult> work) {
         RequestKey key = call.key().orElseGet(() -> new RequestKey(UUID.randomUUID(), 0));
         Command command =
                 new Command.StartOperation(
@@ -126,7 +126,7 @@ public final class JobRunner implements AutoCloseable {
      * Refuses the request for a new job at once, if {@code lookup} throws. A repeated request still
      * gets its job, whose objects may be gone by now.
      */
-    static void requireForNewJob(Call call, Runnable lookup) {
+    public static void requireForNewJob(Call call, Runnable lookup) {
         if (call.key().isEmpty()
                 || call.cluster()
                         .ask(

@@ -8,22 +8,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The parameters that several lists share. */
-final class ListFilters {
-    static final Parameter PREFIX =
+public final class ListFilters {
+    public static final Parameter PREFIX =
             Parameter.text("prefix", "Selects the volumes whose names start with this.");
-    static final Parameter LABEL =
+    public static final Parameter LABEL =
             Parameter.text("label", "Lists only items with this label: `KEY` or `KEY=VALUE`.");
-    static final Parameter ID = Parameter.text("id", "Lists only the item with this id.");
+    public static final Parameter ID = Parameter.text("id", "Lists only the item with this id.");
 
-    static final Parameter NEWEST_FIRST = Parameter.flag("newestFirst", "Reverses the order.");
+    public static final Parameter NEWEST_FIRST = Parameter.flag("newestFirst", "Reverses the order.");
 
     private ListFilters() {}
 
-    static String prefix(Call call) {
+    public static String prefix(Call call) {
         return call.text(PREFIX).orElse("");
     }
 
-    static boolean hasLabel(Call call, Map<String, String> labels) {
+    public static boolean hasLabel(Call call, Map<String, String> labels) {
         return call.text(LABEL)
                 .map(label -> label.split("=", 2))
                 .map(parts ->
@@ -33,7 +33,7 @@ final class ListFilters {
                 .orElse(true);
     }
 
-    static Optional<Long> id(Call call) {
+    public static Optional<Long> id(Call call) {
         if (call.text(ID).filter(id -> !id.matches("[1-9]\\d{0,17}")).isPresent()) {
             throw new StorageException(
                     ErrorCode.INVALID, "parameter 'id' must be a positive number");

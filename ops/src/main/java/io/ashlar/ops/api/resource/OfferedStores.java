@@ -12,13 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The backup stores that an API instance offers, by name. */
-record OfferedStores(SortedMap<String, BackupStoreAccess> byName) {
+public record OfferedStores(SortedMap<String, BackupStoreAccess> byName) {
 
     /**
      * Returns the cluster's stores and the instance's own. If both have a name, the instance's
      * counts.
      */
-    static OfferedStores of(ApiSettings settings, ClusterAccess cluster) {
+    public static OfferedStores of(ApiSettings settings, ClusterAccess cluster) {
         List<StoreRow> registered = new NamedStores(cluster).list();
         SortedMap<String, BackupStoreAccess> all = new TreeMap<>();
         registered.forEach(row -> all.put(row.name(), BackupStoreAccess.of(row)));
@@ -32,7 +32,7 @@ record OfferedStores(SortedMap<String, BackupStoreAccess> byName) {
         return new OfferedStores(all);
     }
 
-    BackupStoreAccess named(String name) {
+    public BackupStoreAccess named(String name) {
         return Optional.ofNullable(byName.get(name))
                 .orElseThrow(() ->
                         new StorageException(
@@ -41,7 +41,7 @@ record OfferedStores(SortedMap<String, BackupStoreAccess> byName) {
                                         .formatted(name, byName.keySet())));
     }
 
-    Optional<String> nameAt(String location) {
+    public Optional<String> nameAt(String location) {
         return byName.keySet().stream()
                 .filter(name -> named(name).location().equals(location))
                 .findFirst();

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Hides paths and store addresses in the messages of jobs and backups. Callers know a store only by
  * its name, and must learn nothing about the files of an API instance or runner. Thread-safe.
  */
-final class PathRedaction {
+public final class PathRedaction {
     private static final Logger LOG = LoggerFactory.getLogger(PathRedaction.class);
 
     /** An absolute path or an S3 address, up to a space that is not escaped for the shell. */
@@ -32,7 +32,7 @@ final class PathRedaction {
                             .reversed()
                             .thenComparing(Comparator.naturalOrder()));
 
-    PathRedaction(ApiSettings settings) {
+    public PathRedaction(ApiSettings settings) {
         settings.stores().forEach((name, location) -> add(location, name));
         settings.backupKey()
                 .ifPresent(file -> {
@@ -50,7 +50,7 @@ final class PathRedaction {
      * Replaces a configured store with {@code <NAME>}, the key with {@code <key file>}, and any
      * other path with {@code <path>}.
      */
-    String apply(String message) {
+    public String apply(String message) {
         String text = message;
         for (Map.Entry<String, String> known : placeholders.entrySet()) {
             text =
@@ -66,7 +66,7 @@ final class PathRedaction {
      * Like {@link #apply}, but logs the complete message if it hides a part, so that an operator
      * can act on it.
      */
-    String applyAndLog(String subject, String message) {
+    public String applyAndLog(String subject, String message) {
         String shown = apply(message);
         if (!shown.equals(message)) {
             LOG.warn("{}: {}", subject, message);

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The routes that grant and revoke the access of NVMe hosts and NBD clients. */
-final class PublicationRoutes {
+public final class PublicationRoutes {
 
     private static final String ALL = "/v1/volumes/{volume}/publications";
     private static final Parameter SNAPSHOT =
@@ -87,7 +87,7 @@ final class PublicationRoutes {
 
     private PublicationRoutes() {}
 
-    static List<Route> routes() {
+    public static List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET " + ALL,

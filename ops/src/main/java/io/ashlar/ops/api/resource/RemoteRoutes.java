@@ -22,12 +22,12 @@ import io.ashlar.ops.report.RemotesReport;
 import java.util.List;
 
 /** The routes that configure remotes, and those that their runners call. */
-final class RemoteRoutes {
+public final class RemoteRoutes {
     private static final String POINTS = "POST /v1/replications/{replication}/points";
 
     private final OpenPoints points = new OpenPoints();
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET /v1/remotes",

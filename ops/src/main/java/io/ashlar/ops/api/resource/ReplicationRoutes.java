@@ -32,7 +32,7 @@ import java.util.UUID;
  * The routes that create, show and delete replication groups, and change their roles. A token's
  * prefix must cover a group's name and its volumes.
  */
-final class ReplicationRoutes {
+public final class ReplicationRoutes {
     private static final String ONE = "/v1/replications/{replication}";
     private static final Duration PROMOTION_TIMEOUT = Duration.ofDays(1);
     private static final Parameter VOLUMES =
@@ -70,11 +70,11 @@ final class ReplicationRoutes {
 
     private final JobRunner jobs;
 
-    ReplicationRoutes(JobRunner jobs) {
+    public ReplicationRoutes(JobRunner jobs) {
         this.jobs = jobs;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET /v1/replications",

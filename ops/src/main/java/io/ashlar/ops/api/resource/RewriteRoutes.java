@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** The routes that show, finish and undo a volume's revert, restore or import. */
-final class RewriteRoutes {
+public final class RewriteRoutes {
 
     private static final String ONE = "/v1/volumes/{volume}/rewrite";
 
@@ -48,12 +48,12 @@ final class RewriteRoutes {
     private final ApiSettings settings;
     private final JobRunner jobs;
 
-    RewriteRoutes(ApiSettings settings, JobRunner jobs) {
+    public RewriteRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET " + ONE,

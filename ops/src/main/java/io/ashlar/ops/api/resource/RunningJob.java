@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * One attempt at a job. It must renew the job's row to keep working: once it counts as interrupted,
  * the metadata group refuses it for good. Thread-safe.
  */
-final class RunningJob extends Task<OperationRow, JobResult>
+public final class RunningJob extends Task<OperationRow, JobResult>
         implements Progress, TokenClient.Attempt {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningJob.class);
@@ -88,22 +88,22 @@ final class RunningJob extends Task<OperationRow, JobResult>
         this.confirmedAtNanos = requestedAtNanos;
     }
 
-    UUID id() {
+    public UUID id() {
         return row.id();
     }
 
     /** The start of the job's first attempt. */
-    Instant createdAt() {
+    public Instant createdAt() {
         return Instant.ofEpochMilli(row.createdAtMillis());
     }
 
     /** The request of the rewrite that this job makes, which is the same in all attempts. */
-    RewriteRequest rewriteRequest() {
+    public RewriteRequest rewriteRequest() {
         return RewriteRequest.ofJob(id(), createdAt());
     }
 
     /** The number of this attempt, from 1. An earlier one may have done all or part of the work. */
-    long attempt() {
+    public long attempt() {
         return row.attempt();
     }
 
@@ -111,7 +111,7 @@ final class RunningJob extends Task<OperationRow, JobResult>
      * The metadata client for the work. Its queries are fenced as well as its commands. A data copy
      * queries after each connect, so an attempt that was suspended cannot reconnect and write.
      */
-    TokenClient cluster() {
+    public TokenClient cluster() {
         return cluster;
     }
 
@@ -194,7 +194,7 @@ final class RunningJob extends Task<OperationRow, JobResult>
         }
     }
 
-    void warn(String warning) {
+    public void warn(String warning) {
         if (warnings.size() < MAX_WARNINGS) {
             warnings.add(shown(warning, MAX_WARNING_LENGTH));
         }

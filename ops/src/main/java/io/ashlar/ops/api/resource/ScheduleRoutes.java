@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * The routes for snapshot schedules and backup schedules. A token with a prefix sees a schedule
  * only if all its volumes are under that prefix.
  */
-final class ScheduleRoutes {
+public final class ScheduleRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduleRoutes.class);
 
     private static final String SNAPSHOTS = "/v1/snapshot-schedules";
@@ -122,13 +122,13 @@ final class ScheduleRoutes {
     private final JobRunner jobs;
     private final PathRedaction redaction;
 
-    ScheduleRoutes(ApiSettings settings, JobRunner jobs) {
+    public ScheduleRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
         this.redaction = new PathRedaction(settings);
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET " + SNAPSHOTS,
@@ -362,7 +362,7 @@ final class ScheduleRoutes {
     }
 
     /** Refuses a schedule that the token sees, if this instance does not offer its store. */
-    static void checkStore(Call call, ApiSettings settings, long id) {
+    public static void checkStore(Call call, ApiSettings settings, long id) {
         backupJob(call, id)
                 .filter(row -> visible(call, row.volumes()).isPresent())
                 .ifPresent(row -> requireOfferedStore(call, settings, row));

@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The routes for selectors. They can affect any volume, so only an administrator changes them. */
-final class SelectorRoutes {
+public final class SelectorRoutes {
 
     private static final String SNAPSHOTS = "/v1/snapshot-selectors";
     private static final String BACKUPS = "/v1/backup-selectors";
@@ -135,12 +135,12 @@ final class SelectorRoutes {
     private final ApiSettings settings;
     private final JobRunner jobs;
 
-    SelectorRoutes(ApiSettings settings, JobRunner jobs) {
+    public SelectorRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         List<Route> routes = new ArrayList<>();
         routes.addAll(
                 readAndRemove(Kind.SNAPSHOT, SnapshotSelector.class, _ -> SnapshotSelector::of));

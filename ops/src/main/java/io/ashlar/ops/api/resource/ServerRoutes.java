@@ -29,7 +29,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /** The routes for servers, their devices and their maintenance mode. */
-final class ServerRoutes {
+public final class ServerRoutes {
 
     private static final String SERVER = "/v1/servers/{server}";
     private static final String DEVICE = SERVER + "/devices/{device}";
@@ -69,12 +69,12 @@ final class ServerRoutes {
     private final JobRunner jobs;
     private final Supplier<List<PeerState>> peers;
 
-    ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
+    public ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
         this.jobs = jobs;
         this.peers = peers;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET /v1/servers",

@@ -38,7 +38,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** The routes that take, list, clone and delete snapshots, and revert volumes to them. */
-final class SnapshotRoutes {
+public final class SnapshotRoutes {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String ALL = "/v1/volumes/{volume}/snapshots";
@@ -72,11 +72,11 @@ final class SnapshotRoutes {
 
     private final JobRunner jobs;
 
-    SnapshotRoutes(JobRunner jobs) {
+    public SnapshotRoutes(JobRunner jobs) {
         this.jobs = jobs;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET " + ALL,

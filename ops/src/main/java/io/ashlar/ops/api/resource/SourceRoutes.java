@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The routes that list external sources, and start a live import. */
-final class SourceRoutes {
+public final class SourceRoutes {
 
     record Source(
             @JsonPropertyDescription("The volume's name, or `~ID` if it is gone.") String volume,
@@ -53,13 +53,13 @@ final class SourceRoutes {
     private final JobRunner jobs;
     private final PathRedaction redaction;
 
-    SourceRoutes(ApiSettings settings, JobRunner jobs) {
+    public SourceRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
         this.redaction = new PathRedaction(settings);
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET /v1/sources",

@@ -15,7 +15,7 @@ import io.ashlar.ops.report.VolumeSpaceReport;
 import java.util.List;
 
 /** The routes that show what uses the space. */
-final class SpaceRoutes {
+public final class SpaceRoutes {
 
     private static final int DEFAULT_LIMIT = 100;
     private static final Parameter PREFIX =
@@ -45,7 +45,7 @@ final class SpaceRoutes {
 
     private SpaceRoutes() {}
 
-    static List<Route> routes() {
+    public static List<Route> routes() {
         return List.of(
                 Route.of(
                                 "GET /v1/space",

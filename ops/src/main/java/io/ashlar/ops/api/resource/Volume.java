@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A volume, as the API shows it. It names no volume outside the token's prefix. */
-record Volume(
+public record Volume(
         String name,
         @JsonPropertyDescription("Never changes, and is never reused.") long id,
         long size,
@@ -92,7 +92,7 @@ record Volume(
     }
 
     /** Describes a new volume, with what it lacks of its parent or of its mirrors. */
-    static Volume created(VolumeView view, Optional<String> omissions) {
+    public static Volume created(VolumeView view, Optional<String> omissions) {
         return of(
                 view,
                 Stream.of(omissions, InitialCopies.warning(view))

@@ -50,7 +50,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The routes that list, create, change and delete volumes. */
-final class VolumeRoutes {
+public final class VolumeRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeRoutes.class);
 
     private static final Parameter HEALTH =
@@ -109,7 +109,7 @@ final class VolumeRoutes {
                             "Frees its old names. Otherwise they stay reserved, so that NBD clients can reconnect.")
                     Optional<Boolean> force) {}
 
-    record LabelChange(
+    public record LabelChange(
             @JsonPropertyDescription("The labels to add or replace.")
                     Optional<Map<String, String>> set,
             @JsonPropertyDescription("The keys of the labels to remove.")
@@ -128,12 +128,12 @@ final class VolumeRoutes {
     private final ApiSettings settings;
     private final JobRunner jobs;
 
-    VolumeRoutes(ApiSettings settings, JobRunner jobs) {
+    public VolumeRoutes(ApiSettings settings, JobRunner jobs) {
         this.settings = settings;
         this.jobs = jobs;
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.of("GET /v1/volumes", "listVolumes", READ, "Lists volumes by name.")
                         .with(
