@@ -1,10 +1,13 @@
 package io.ashlar.ops;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -12,8 +15,12 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
 import com.tngtech.archunit.lang.syntax.elements.ClassesThat;
+import io.ashlar.ops.report.Report;
 import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Enforces the dependency order of packages, above all: ops, dataplane, metadata.api, common. */
 @AnalyzeClasses(
@@ -23,6 +30,11 @@ import java.util.Set;
             ArrowsTest.WithoutGeneratedCode.class
         })
 class ArrowsTest {
+
+    /** The packages of ops in their order. Subpackages have the rank of the longest prefix that is listed. */
+    private static final List<String> LAYERS = List.of("json", "tool", "systemd", "work", "report", "cluster", "authority", "apiclient", "nvmeclient", "source", "attach", "backup.store", "tables", "snapshot", "volume", "backup", "replication", "machine", "health", "host", "runner", "daemon", "kubernetes", "load", "api.http", "api.route", "api.job", "apiclient.relay", "cli.config", "cli.session", "volume.image", "machine.setup", "health.support", "health.api", "backup.api", "volume.api", "snapshot.api", "replication.api", "machine.api", "host.api", "api.resource", "console", "api", "agent", "volume.cli", "backup.cli", "snapshot.cli", "replication.cli", "host.cli", "health.cli", "machine.cli", "kubernetes.cli", "cli");
+
+    private static final String[] SUBJECTS = Stream.of("snapshot", "volume", "backup", "machine", "health", "host").map(name -> "io.ashlar.ops." + name).toArray(String[]::new);
 
     /** The protobuf classes are slow to import. The rules still see each dependency on them. */
     static final class WithoutGeneratedCode implements ImportOption {
@@ -98,14 +110,9 @@ class ArrowsTest {
                             "io.ashlar.metadata.raft..");
 
     @ArchTest
-    static final ArchRule commandsAndReportsNeedTheMetadataApiOnly =
-            noDependenciesOf("io.ashlar.ops.report..")
-                    .resideInAnyPackage(
-                            "io.ashlar.metadata.raft..",
-                            "io.ashlar.metadata.store..",
-                            "io.ashlar.metadata.catalog..",
-                            "io.ashlar.metadata.table..",
-                            "io.ashlar.dataplane..");
+    static final ArchRule reportsNeedTheMetadataApiOnly =
+            noClasses().that().resideInAPackage("io.ashlar.ops..").and().implement(Report.class).should().dependOnClassesThat()
+                    .resideInAnyPackage("io.ashlar.metadata.raft..", "io.ashlar.metadata.store..", "io.ashlar.metadata.catalog..", "io.ashlar.metadata.table..", "io.ashlar.dataplane..");
 
     @ArchTest
     static final ArchRule theInitiatorSharesNoCodeWithTheTarget =
@@ -113,57 +120,33 @@ class ArrowsTest {
                     .resideInAPackage("io.ashlar.dataplane..");
 
     @ArchTest
-    static final ArchRule actionsKnowNoneOfTheirCallers =
-            noDependenciesOf("io.ashlar.ops.action..")
-                    .resideInAnyPackage(
-                            "picocli..",
-                            "io.ashlar.ops.cli..",
-                            "io.ashlar.ops.api..",
-                            "io.ashlar.ops.csi..",
-                            "io.ashlar.ops.console..");
+    static void noArrowOfOpsPointsBack(JavaClasses classes) {
+        List<String> backwards = classes.stream().filter(each -> each.getPackageName().startsWith("io.ashlar.ops.")).flatMap(each -> each.getDirectDependenciesFromSelf().stream())
+            .filter(arrow -> rank(arrow.getTargetClass()) > rank(arrow.getOriginClass())).map(Dependency::getDescription).toList();
+        assertEquals(List.of(), backwards);
+    }
+
+    private static int rank(JavaClass type) {
+        String name = type.getPackageName();
+        if (!name.startsWith("io.ashlar.ops.")) {
+            return -1;
+        }
+        return LAYERS.stream().filter(layer -> (name + ".").startsWith("io.ashlar.ops." + layer + ".")).max(Comparator.comparingInt(String::length)).map(LAYERS::indexOf)
+            .orElseThrow(() -> new AssertionError("add " + name + " to LAYERS"));
+    }
+
+    @ArchTest
+    static final ArchRule actionsParseNoArguments = noDependenciesOf(SUBJECTS).resideInAPackage("picocli..");
 
     @ArchTest
     static final ArchRule actionsNeitherPrintNorFormat =
-            noDependenciesOf("io.ashlar.ops.action..")
-                    .haveNameMatching(
-                            "java\\.io\\.(Console|PrintWriter|PrintStream)|.*\\.(Json|JsonPages|TextTable)");
+            noClasses().that().resideInAnyPackage(SUBJECTS).and().doNotImplement(Report.class).and().haveNameNotMatching(".*Report(\\$.*)?").should().dependOnClassesThat()
+                    .haveNameMatching("java\\.io\\.(Console|PrintWriter|PrintStream)|.*\\.(Json|JsonPages|TextTable)");
 
     @ArchTest
-    static final ArchRule apiPackagesDependOnlyDownwards =
-            layeredArchitecture()
-                    .consideringOnlyDependenciesInLayers()
-                    .layer("server")
-                    .definedBy("io.ashlar.ops.api")
-                    .layer("resource")
-                    .definedBy("io.ashlar.ops.api.resource")
-                    .layer("route")
-                    .definedBy("io.ashlar.ops.api.route")
-                    .layer("http")
-                    .definedBy("io.ashlar.ops.api.http")
-                    .whereLayer("resource")
-                    .mayOnlyAccessLayers("route", "http")
-                    .whereLayer("route")
-                    .mayOnlyAccessLayers("http")
-                    .whereLayer("http")
-                    .mayNotAccessAnyLayer();
-
-    @ArchTest
-    static final ArchRule nothingDependsOnTheCommandLine =
-            noClasses()
-                    .that()
-                    .resideOutsideOfPackage("io.ashlar.ops.cli..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage("io.ashlar.ops.cli..");
-
-    @ArchTest
-    static final ArchRule commandLineSubpackagesKnowNoCommands =
-            noDependenciesOf("io.ashlar.ops.cli.*").resideInAPackage("io.ashlar.ops.cli");
-
-    @ArchTest
-    static final ArchRule sessionAndConfigKnowNoImages =
-            noDependenciesOf("io.ashlar.ops.cli.session", "io.ashlar.ops.cli.config")
-                    .resideInAPackage("io.ashlar.ops.cli.image");
+    static final ArchRule onlyCommandsDependOnTheCommandLine =
+            noClasses().that().resideOutsideOfPackages("io.ashlar.ops..cli..", "io.ashlar.ops.volume.image", "io.ashlar.ops.machine.setup", "io.ashlar.ops.health.support")
+                    .should().dependOnClassesThat().resideInAPackage("io.ashlar.ops..cli..");
 
     @ArchTest
     static final ArchRule sessionKnowsNoConfigFiles =
@@ -176,8 +159,8 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule theNodeServiceKnowsNoControllerOrClaims =
-            noDependenciesOf("io.ashlar.ops.csi.node")
-                    .resideInAnyPackage("io.ashlar.ops.csi.controller", "io.ashlar.ops.csi.claim");
+            noDependenciesOf("io.ashlar.ops.kubernetes.node")
+                    .resideInAnyPackage("io.ashlar.ops.kubernetes.controller", "io.ashlar.ops.kubernetes.claim");
 
     private static ClassesThat<ClassesShouldConjunction> noDependenciesOf(String... packages) {
         return noClasses().that().resideInAnyPackage(packages).should().dependOnClassesThat();

@@ -4,7 +4,7 @@
  *
  * <p>This package assembles the server and authenticates requests. Below it, {@code resource}
  * defines the routes, {@code route} binds and describes them, and {@code http} is the transport.
- * The operations themselves are those of {@code io.ashlar.ops.action}.
+ * The operations themselves are the actions in each subject's package.
  */
 @NullMarked
 package io.ashlar.ops.api;

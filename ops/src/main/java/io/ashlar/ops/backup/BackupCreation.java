@@ -1,218 +1,281 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.dataplane.volume.SnapshotMark;
-import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.SnapshotRow;
-import java.util.ArrayList;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.backup.store.Backup;
+import io.ashlar.ops.backup.store.BackupDetails;
+import io.ashlar.ops.backup.store.BackupOwner;
+import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.KnownBackups;
+import io.ashlar.ops.backup.store.SnapshotSource;
+import io.ashlar.ops.backup.store.StoreLocation;
+import io.ashlar.ops.cluster.ClusterAccess;
+import io.ashlar.ops.cluster.Progress;
+import io.ashlar.ops.snapshot.SnapshotCreation;
+import io.ashlar.ops.snapshot.SnapshotDeletion;
+import io.ashlar.ops.snapshot.SnapshotHold;
+import io.ashlar.ops.snapshot.VolumeExports;
+import io.ashlar.ops.tool.IfEnded;
+import io.ashlar.ops.volume.DiskIdentities;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
 
 /**
- * Creates one backup from a snapshot. It runs on one thread, and the caller holds the volume's
- * lock. The steps are:
- *
- * <ol>
- *   <li>Upload the changed blocks and the block maps, grouped into large objects called packs. From
- *       time to time, write a checkpoint, which records the packs uploaded so far.
- *   <li>Write a final checkpoint that refers to the whole backup. Pruning keeps the packs of a
- *       checkpoint, so they survive even if another command takes over the lock and prunes just
- *       before the last step.
- *   <li>List the store, to confirm that it has every pack that the backup needs.
- *   <li>Write the root, the object that makes the backup visible. Report success only if the lock
- *       is still held afterwards.
- * </ol>
+ * Creates and repairs backups. To back up a volume's current content, it takes a temporary
+ * snapshot. It deletes that snapshot afterwards, even on failure or JVM shutdown.
  */
-final class BackupCreation {
-    private final VolumeStore store;
-    private final VolumeLock lock;
-    private final BackupSource source;
-    private final String name;
-    private final DoubleConsumer progress;
-    private final Roots roots;
+public final class BackupCreation {
+    /** Writes a snapshot to the store. */
+    private interface SaveOperation {
+        Backup save(ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress);
+    }
 
-    /** Prepares a backup. {@code progress} receives the completed fraction, from 0 to 1. */
-    BackupCreation(
-            VolumeStore store,
-            VolumeLock lock,
-            BackupSource source,
-            String name,
-            DoubleConsumer progress) {
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ClusterAccess cluster;
+    private final Consumer<String> errors;
+    private final Supplier<Progress> newProgress;
+    private final String store;
+    private final Consumer<String> warnings;
+    private final UUID request;
+    private final BackupOwner owner;
+
+    /**
+     * All attempts at one backup have the same {@code request}, so each takes over the hold that
+     * the last has left.
+     */
+    public BackupCreation(
+            ClusterAccess cluster,
+            UUID request,
+            BackupOwner owner,
+            String store,
+            Supplier<Progress> newProgress,
+            Consumer<String> warnings,
+            Consumer<String> errors) {
+        this.request = request;
+        this.owner = owner;
         this.store = store;
-        this.lock = lock;
-        this.source = source;
-        this.name = name;
-        this.progress = progress;
-        this.roots = Roots.read(store);
+        this.warnings = warnings;
+        this.cluster = cluster;
+        this.errors = errors;
+        this.newProgress = newProgress;
+    }
+
+    /** Backs up the snapshot {@code VOLUME@NAME}, or a volume's current content. */
+    public Backup create(Backups backups, String target, boolean full) {
+        SaveOperation operation = full ? backups::createFull : backups::create;
+        return SnapshotName.of(target)
+                .map(given -> save(operation, target, given.snapshot(), () -> {}))
+                .orElseGet(() -> saveCurrent(operation, target));
+    }
+
+    /** Backs up a volume's current content, and repairs its earlier backups with that data. */
+    public Backup repair(Backups backups, String volume) {
+        return saveCurrent(backups::repair, volume);
     }
 
     /**
-     * Creates the backup and returns its root. If {@code full} is set, the backup shares no data
-     * with earlier backups.
+     * Backs up a volume's current content under a name that only repetitions of this call use. It
+     * continues with the temporary snapshot, or returns the backup, that an earlier call has left.
      */
-    Root run(boolean full) {
-        check();
-        if (!roots.labelled()) {
-            StoreLabel.expected(store).write(store);
+    public Backup createOnce(Backups backups, String volume, String name, boolean full) {
+        SnapshotName temporary = temporarySnapshot(volume, name);
+        Optional<Backup> made = find(backups, volume, name);
+        if (made.isPresent()) {
+            deleteOrReport(temporary);
+            return made.get();
         }
-        while (true) {
-            int known = store.unreadablePacks().size();
-            try {
-                return attempt(full);
-            } catch (StorageException e) {
-                // Retry only if this attempt found a newly damaged pack, such as one with the base
-                // backup's map. The next attempt avoids that pack.
-                if (!VolumeStore.isDamage(e) || store.unreadablePacks().size() == known) {
-                    throw e;
-                }
-            } finally {
-                StoredPacks.markUnreadable(store);
-            }
-        }
-    }
-
-    private void check() {
-        if (!roots.labelled() && roots.readable().isEmpty()) {
-            store.key().ifPresent(BackupKey::requireOneLine);
-            StoreChecks.beforeFirstBackup(store);
-        }
-        if (roots.contains(name)) {
+        VolumeView view = cluster.volume(volume);
+        if (view.volume().labels().containsKey(RepeatableRestore.RESTORING)) {
             throw new StorageException(
-                    ErrorCode.ALREADY_EXISTS,
-                    "backup '%s@%s' exists".formatted(store.volume(), name));
+                    ErrorCode.CONFLICT,
+                    "volume '" + volume + "' is only partly restored, so it is not backed up");
         }
-        if (!roots.readable().isEmpty() && roots.of(source.identity()).isEmpty()) {
-            store.warn(
-                    "the earlier backups named '%s' are of %s; they are kept separately from this volume's"
-                            .formatted(
-                                    store.volume(),
-                                    roots.clusters().contains(source.cluster().toString())
-                                            ? "another volume with that name"
-                                            : "another cluster"));
+        if (view.namedSnapshots().stream()
+                .noneMatch(row -> row.name().equals(temporary.snapshot()))) {
+            take(temporary);
         }
+        return saveAndDelete(full ? backups::createFull : backups::create, temporary, name);
     }
 
-    private Root attempt(boolean full) {
-        List<String> earlier = NewPacks.listByCommands(store, store.checkpoints());
-        Map<String, Root> readable = Root.readAll(store, earlier);
-        Baseline baseline = new Baseline(store, source, roots, readable.values(), full);
-        List<String> obsolete = new ArrayList<>(earlier);
-        readable.forEach((object, checkpoint) -> {
-            if (checkpoint.mayOverwrite(name)) {
-                obsolete.remove(object);
-            }
-        });
-        if (!baseline.unusable().isEmpty()) {
-            store.warn(
-                    "earlier backups of '%s' have missing or damaged packs (%s), whose blocks are sent again"
-                            .formatted(store.volume(), baseline.unusable().size()));
-        }
-        try (NewPacks packs = new NewPacks(store)) {
-            Checkpoints checkpoints = new Checkpoints(store, packs, obsolete);
-            Root root;
-            try {
-                root = upload(baseline, packs, checkpoints);
-            } catch (StorageException e) {
-                discardUnlessResumable(packs, checkpoints, e);
-                throw e;
-            }
-            lock.check();
-            root.write(store, store.root(name));
-            lock.check();
-            checkpoints.deleteAll();
-            progress.accept(1);
-            return root;
-        }
+    /** Backs up a snapshot, unless the store has the backup of this very snapshot. */
+    public Backup createOnce(Backups backups, SnapshotName snapshot, boolean full) {
+        SnapshotRow row =
+                VolumeExports.taken(cluster.volumeOrRetained(snapshot.volume()), snapshot);
+        return find(backups, snapshot.volume(), snapshot.snapshot())
+                .filter(made ->
+                        made.snapshotId() == row.id().value()
+                                && made.cluster().equals(cluster.clusterId().toString()))
+                .orElseGet(() -> create(backups, snapshot.toString(), full));
     }
 
-    private Root upload(Baseline baseline, NewPacks packs, Checkpoints checkpoints) {
-        BackupMap map = baseline.map();
-        long size = source.snapshot().sizeBytes();
-        MapUpdate.Listener listener =
-                (part, leaf, endBlock) -> {
-                    long saved = Math.min(size, part * Leaf.BYTES + (long) endBlock * Blocks.SIZE);
-                    if (saved < size) {
-                        progress.accept((double) saved / size);
-                    }
-                    if (packs.isAtPackBoundary()
-                            && saved > baseline.resumesAt()
-                            && checkpoints.isDueAfterPack(map)) {
-                        BackupMap head = checkpoints.below(map, part, leaf, endBlock);
-                        checkpoints.write(describe(baseline, head, packs.map(head), packs, saved));
-                    }
-                };
-        try (MapUpdate update = new MapUpdate(store, source, map, baseline, packs, listener)) {
-            baseline.changes(new ChangesByPart(map, baseline.unusable(), update::add));
-            update.finish();
-        }
-        if (baseline.coversGrowth()) {
-            map.markRepaired();
-        }
-        Place place = packs.map(map);
-        checkpoints.write(describe(baseline, map, place, packs, size));
-        packs.finish();
-        Set<String> lost = StoredPacks.list(store).unusable(place, map);
-        if (!lost.isEmpty()) {
-            throw NewPacks.lost(lost);
-        }
-        return describe(baseline, map, place, packs, 0);
+    private static Optional<Backup> find(Backups backups, String volume, String name) {
+        return backups.list(Optional.of(volume)).stream()
+                .filter(backup -> backup.name().equals(name))
+                .findFirst();
     }
 
-    /**
-     * Deletes the packs of a failed run if no checkpoint refers to them, or if they have filled the
-     * store. It checks the lock first, because a command that has taken over the lock may be using
-     * these packs.
-     */
-    private void discardUnlessResumable(
-            NewPacks packs, Checkpoints checkpoints, StorageException cause) {
-        List<String> sent = packs.cancel();
-        if (sent.isEmpty() || (checkpoints.mayBeStored() && cause.code() != ErrorCode.NO_SPACE)) {
-            return;
+    private static SnapshotName temporarySnapshot(String volume, String backup) {
+        return new SnapshotName(volume, "backup-" + backup);
+    }
+
+    private void take(SnapshotName snapshot) {
+        new SnapshotCreation(cluster, SNAPSHOT_TIMEOUT).run(List.of(snapshot));
+    }
+
+    private Backup saveCurrent(SaveOperation operation, String volume) {
+        String now = Backups.nameAt(Instant.now());
+        SnapshotName temporary = temporarySnapshot(volume, now);
+        take(temporary);
+        return saveAndDelete(operation, temporary, now);
+    }
+
+    private Backup saveAndDelete(SaveOperation operation, SnapshotName temporary, String name) {
+        Backup backup;
+        try {
+            backup = save(operation, temporary.toString(), name, () -> deleteOrReport(temporary));
+        } catch (RuntimeException | OutOfMemoryError e) { // report the original failure
+            deleteOrReport(temporary);
+            throw e;
         }
         try {
-            checkpoints.deleteOwn();
-            lock.check();
-            store.objects().deleteAll(sent);
+            delete(temporary);
         } catch (StorageException e) {
-            cause.addSuppressed(e);
+            if (e.code() != ErrorCode.IN_USE && e.code() != ErrorCode.HELD) {
+                throw e;
+            }
+            warnings.accept(
+                    "%s; delete the snapshot '%s' then".formatted(e.getMessage(), temporary));
+        }
+        return backup;
+    }
+
+    private void delete(SnapshotName snapshot) {
+        new SnapshotDeletion(cluster).run(snapshot);
+    }
+
+    private void deleteOrReport(SnapshotName snapshot) {
+        try {
+            delete(snapshot);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                errors.accept("%s; delete the snapshot '%s'".formatted(e.getMessage(), snapshot));
+            }
         }
     }
 
-    private Root describe(
-            Baseline baseline, BackupMap map, Place place, NewPacks packs, long savedBytes) {
-        SnapshotRow snapshot = source.snapshot();
-        Backup backup =
-                new Backup(
-                        Backup.FORMAT,
-                        source.cluster().toString(),
-                        store.volume(),
-                        snapshot.volume().value(),
-                        name,
-                        snapshot.id().value(),
-                        snapshot.atMillis(),
-                        snapshot.sizeBytes(),
-                        map.blocks() * Blocks.SIZE,
-                        packs.bytes(),
-                        SnapshotMark.of(snapshot).toString(),
-                        source.encrypted(),
-                        place);
-        return new Root(
-                backup,
-                new Root.Extension(
-                        roots.nextSequence(),
-                        baseline.timeline(),
-                        baseline.isFull(),
-                        savedBytes,
-                        source.blockBytes(),
-                        source.labels(),
-                        source.owner().word(),
-                        source.settings().orElse(null),
-                        source.schedule().orElse(null),
-                        snapshot.group().map(group -> group.first().value()).orElse(0L),
-                        snapshot.group().map(SnapshotGroup::size).orElse(1)));
+    /**
+     * Saves a snapshot under a hold. If the JVM shuts down, {@code cleanUp} runs after the hold is
+     * released.
+     */
+    private Backup save(SaveOperation operation, String snapshot, String name, Runnable cleanUp) {
+        SnapshotSource source = new VolumeExports(cluster).source(snapshot);
+        long size = source.snapshot().sizeBytes();
+        Progress progress = newProgress.get();
+        Backup backup;
+        try (SnapshotHold hold =
+                        new SnapshotHold(
+                                cluster,
+                                holdId(source.snapshot()),
+                                source.snapshot(),
+                                "backup " + name,
+                                warnings);
+                IfEnded _ =
+                        new IfEnded(() -> {
+                            hold.release();
+                            cleanUp.run();
+                        })) {
+            BackupDetails details =
+                    details(cluster, source.volume(), location(), owner, Optional.empty());
+            backup =
+                    operation.save(
+                            cluster.clusterId(),
+                            source.with(details),
+                            name,
+                            done -> progress.show(done, size));
+        } finally {
+            progress.end();
+        }
+        recordSuccess(source.snapshot(), name);
+        return backup;
+    }
+
+    /** Reads what a backup of a volume records besides the volume's row. */
+    public static BackupDetails details(
+            MetadataClient metadata,
+            VolumeView view,
+            String store,
+            BackupOwner owner,
+            Optional<BackupDetails.Schedule> schedule) {
+        VolumeId volume = view.volume().id();
+        List<BackupRow.InStore> recorded =
+                metadata
+                        .ask(new Query.ListJobs(List.of(volume)), Answer.Jobs.class)
+                        .backups()
+                        .stream()
+                        .flatMap(row -> row.inEachStore().stream())
+                        .toList();
+        return new BackupDetails(
+                owner,
+                schedule,
+                Optional.of(new KnownBackups(store, recorded, view.snapshots())),
+                metadata.schedulesOf(volume),
+                new DiskIdentities(metadata).adopted(volume),
+                metadata.storedSettings(volume));
+    }
+
+    /** Returns the store as the tables record it. */
+    private String location() {
+        try {
+            return StoreLocation.of(store);
+        } catch (StorageException _) {
+            return "a location that may contain a secret";
+        }
+    }
+
+    private UUID holdId(SnapshotRow snapshot) {
+        return UUID.nameUUIDFromBytes(
+                (request + "/" + snapshot.id()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Records the backup in the mapping tables. The backup is valid even if this fails, but the
+     * next one does not build on it.
+     */
+    private void recordSuccess(SnapshotRow snapshot, String name) {
+        try {
+            BackupRow row =
+                    new BackupRow(
+                            snapshot.volume(),
+                            snapshot.id(),
+                            snapshot.atMillis(),
+                            location(),
+                            name,
+                            List.of());
+            cluster.submit(new Command.RecordBackup(row, 0, 0), Answer.Done.class);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                warnings.accept(
+                        "the backup is stored, but could not be recorded for 'volume show' and the metrics: "
+                                + e.getMessage());
+            }
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.action.schedule.ScheduleChange;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.DnsCache;
 import io.ashlar.common.config.HostPort;
@@ -17,8 +16,8 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.RaftMetadataClient;
-import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.attach.NbdDevice;
+import io.ashlar.ops.backup.ScheduleChange;
 import io.ashlar.ops.cli.config.ConfigOption;
 import io.ashlar.ops.cli.config.LoginFile;
 import io.ashlar.ops.cli.config.OptionsFile;
@@ -30,6 +29,8 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cli.session.StandardOutput;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.Preloading;
+import io.ashlar.ops.snapshot.VolumeExports;
+import io.ashlar.ops.volume.cli.VolumeSpec;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -14,7 +13,6 @@ import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.cli.image.ToolAccess;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.load.BlockClient;
 import io.ashlar.ops.load.LoadGenerator;
@@ -26,6 +24,7 @@ import io.ashlar.ops.nvmeclient.Initiator;
 import io.ashlar.ops.nvmeclient.TlsKeyFile;
 import io.ashlar.ops.report.BenchReport;
 import io.ashlar.ops.tool.Tool;
+import io.ashlar.ops.volume.image.ToolAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +37,7 @@ import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar bench}: runs a fixed set of short workloads against a volume. */
 @Command(

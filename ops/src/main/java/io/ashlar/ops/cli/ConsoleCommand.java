@@ -2,11 +2,12 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.raft.MetadataGroup;
+import io.ashlar.ops.cli.config.TrustedNetworkOption;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.console.ClusterWatch;
 import io.ashlar.ops.console.Console;
 import io.ashlar.ops.daemon.Daemon;
-import io.ashlar.ops.explain.GroupWatch;
+import io.ashlar.ops.health.GroupWatch;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;

@@ -1,9 +1,10 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.CancelOperation;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.cli.session.LongRunning;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.Wait;

@@ -2,7 +2,7 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.apiclient.RelayClient;
+import io.ashlar.ops.apiclient.relay.RelayClient;
 import io.ashlar.ops.cli.config.Login;
 import io.ashlar.ops.cli.config.LoginFile;
 import io.ashlar.ops.cli.session.Session;

@@ -1,6 +1,6 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.action.NamedStores;
+import io.ashlar.ops.backup.store.NamedStores;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.Confirmation;
+import io.ashlar.ops.cli.session.LongRunning;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Wait;
 import java.lang.reflect.AnnotatedElement;

@@ -5,7 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.ops.report.ScheduledBackupsReport;
+import io.ashlar.ops.backup.ScheduledBackupsReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.ashlar.ops.console;
 
-import io.ashlar.ops.explain.DegradedVolumes;
-import io.ashlar.ops.report.EventsReport;
-import io.ashlar.ops.report.ExplainReport;
-import io.ashlar.ops.report.OutagesReport;
-import io.ashlar.ops.report.ServersReport;
-import io.ashlar.ops.report.StatusReport;
-import io.ashlar.ops.report.TopReport;
+import io.ashlar.ops.cluster.EventsReport;
+import io.ashlar.ops.health.DegradedVolumes;
+import io.ashlar.ops.health.ExplainReport;
+import io.ashlar.ops.health.OutagesReport;
+import io.ashlar.ops.health.StatusReport;
+import io.ashlar.ops.health.TopReport;
+import io.ashlar.ops.machine.ServersReport;
 
 /**
  * The cluster data that the web console shows, apart from the volume list. Each report has the same

@@ -1,37 +1,37 @@
 package io.ashlar.ops.console;
 
-import java.util.stream.Collectors;
-import io.ashlar.metadata.model.BackupRow;
-import io.ashlar.ops.explain.DegradedVolumes;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.PeerState;
-import io.ashlar.ops.explain.ClusterTables;
-import io.ashlar.ops.explain.Explanation;
-import io.ashlar.ops.explain.Overview;
-import io.ashlar.ops.explain.VolumeDiagnosis;
-import io.ashlar.ops.report.EventsReport;
-import io.ashlar.ops.report.ExplainReport;
+import io.ashlar.ops.cluster.EventsReport;
+import io.ashlar.ops.cluster.VolumeSpaceReport;
+import io.ashlar.ops.health.ClusterTables;
+import io.ashlar.ops.health.DegradedVolumes;
+import io.ashlar.ops.health.ExplainReport;
+import io.ashlar.ops.health.Explanation;
+import io.ashlar.ops.health.OutagesReport;
+import io.ashlar.ops.health.Overview;
+import io.ashlar.ops.health.StatusReport;
+import io.ashlar.ops.health.TopReport;
+import io.ashlar.ops.health.VolumeDiagnosis;
 import io.ashlar.ops.json.Json;
-import io.ashlar.ops.report.OutagesReport;
-import io.ashlar.ops.report.ServersReport;
-import io.ashlar.ops.report.StatusReport;
-import io.ashlar.ops.report.TopReport;
-import io.ashlar.ops.report.VolumesReport;
-import io.ashlar.ops.report.VolumeReport;
-import io.ashlar.ops.report.VolumeSpaceReport;
+import io.ashlar.ops.machine.ServersReport;
+import io.ashlar.ops.volume.VolumeReport;
+import io.ashlar.ops.volume.VolumesReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Queries the metadata group for the console, and caches the results. It refreshes at most once per

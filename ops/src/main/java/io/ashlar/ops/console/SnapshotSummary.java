@@ -7,7 +7,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.ops.report.SnapshotsReport;
+import io.ashlar.ops.snapshot.SnapshotsReport;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

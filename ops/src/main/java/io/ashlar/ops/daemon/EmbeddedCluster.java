@@ -9,7 +9,7 @@ import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
-import io.ashlar.ops.notify.Notifier;
+import io.ashlar.ops.health.notify.Notifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.ashlar.common.metrics.Readiness;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.SharedRegistries;
-import io.ashlar.ops.notify.Notifier;
+import io.ashlar.ops.health.notify.Notifier;
 
 /**
  * Runs a metadata peer with its notifier, and collects its metrics and those of Ratis. At most one

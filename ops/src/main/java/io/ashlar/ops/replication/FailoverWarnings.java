@@ -10,7 +10,6 @@ import io.ashlar.metadata.model.replication.ReplicationView;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.model.replication.settings.MemberSettings;
-import io.ashlar.ops.report.ReplicationReport;
 import io.ashlar.ops.report.Warning;
 import java.util.ArrayList;
 import java.util.List;

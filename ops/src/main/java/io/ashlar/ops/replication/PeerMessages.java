@@ -8,7 +8,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;
-import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.cluster.Arguments;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

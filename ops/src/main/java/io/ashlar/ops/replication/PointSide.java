@@ -2,8 +2,8 @@ package io.ashlar.ops.replication;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.metadata.model.replication.PointMarks;
-import io.ashlar.ops.backup.ExtentBytes;
-import io.ashlar.ops.backup.StoredEstimate;
+import io.ashlar.ops.backup.store.ExtentBytes;
+import io.ashlar.ops.backup.store.StoredEstimate;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

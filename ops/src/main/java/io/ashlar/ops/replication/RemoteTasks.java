@@ -9,7 +9,7 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
 import io.ashlar.metadata.model.replication.ReplicationState;
 import io.ashlar.metadata.model.replication.ReplicationView;
-import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.work.PeriodicTask;
 import io.ashlar.ops.work.Task;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.replication;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -8,6 +7,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -20,7 +20,7 @@ import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
-import io.ashlar.ops.action.volume.VolumeCreation;
+import io.ashlar.ops.volume.VolumeCreation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

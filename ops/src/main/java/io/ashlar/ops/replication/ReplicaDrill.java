@@ -1,17 +1,17 @@
 package io.ashlar.ops.replication;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.SystemLabel;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.replication.ReplicationPoint;
 import io.ashlar.metadata.model.replication.ReplicationView;
-import io.ashlar.ops.action.volume.VolumeCreation;
-import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.volume.VolumeCreation;
+import io.ashlar.ops.volume.VolumeDeletion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

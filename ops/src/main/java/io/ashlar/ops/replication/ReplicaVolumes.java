@@ -2,7 +2,7 @@ package io.ashlar.ops.replication;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.ops.backup.SnapshotCopy;
+import io.ashlar.ops.backup.store.SnapshotCopy;
 import java.util.List;
 
 /** The data of this cluster's replicated volumes. */

@@ -1,12 +1,12 @@
 package io.ashlar.ops.replication;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.IdentityRow;
@@ -20,7 +20,7 @@ import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.settings.GroupSettings;
 import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.model.replication.settings.MemberSettings;
-import io.ashlar.ops.action.Arguments;
+import io.ashlar.ops.cluster.Arguments;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

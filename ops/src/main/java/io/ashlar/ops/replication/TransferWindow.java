@@ -1,7 +1,7 @@
 package io.ashlar.ops.replication;
 
 import io.ashlar.ops.apiclient.ApiConnection;
-import io.ashlar.ops.backup.Ahead;
+import io.ashlar.ops.backup.store.Ahead;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;

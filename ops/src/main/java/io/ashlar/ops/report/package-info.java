@@ -1,8 +1,4 @@
-/**
- * The output of commands, as records. Each report is printed either as JSON or as text. Component
- * names are the JSON field names that scripts rely on, so components may be added but never renamed
- * or removed.
- */
+/** What all reports share. A report is the output of a command as a record, which is printed either as JSON or as text. Its component names are the JSON field names that scripts rely on. */
 @NullMarked
 package io.ashlar.ops.report;
 

@@ -1,6 +1,5 @@
 package io.ashlar.ops.runner;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
@@ -14,14 +13,15 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.action.backup.BackupCreation;
-import io.ashlar.ops.action.backup.ClaimName;
-import io.ashlar.ops.backup.BackupDetails;
-import io.ashlar.ops.backup.BackupOwner;
-import io.ashlar.ops.backup.SnapshotSource;
-import io.ashlar.ops.backup.StoreActivity;
+import io.ashlar.ops.backup.BackupCreation;
+import io.ashlar.ops.backup.ClaimName;
+import io.ashlar.ops.backup.store.BackupDetails;
+import io.ashlar.ops.backup.store.BackupOwner;
+import io.ashlar.ops.backup.store.SnapshotSource;
+import io.ashlar.ops.backup.store.StoreActivity;
 import io.ashlar.ops.tables.TableExport;
 import io.ashlar.ops.work.Outcome;
 import io.ashlar.ops.work.Task;

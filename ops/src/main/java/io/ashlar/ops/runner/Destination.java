@@ -4,7 +4,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.store.SnapshotSource;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.DoubleConsumer;

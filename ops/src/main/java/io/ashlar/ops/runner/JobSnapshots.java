@@ -14,7 +14,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.BulkExport;
-import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.store.SnapshotSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.SourceStatus;
-import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.work.Task;
 import java.time.Duration;
 import java.util.List;

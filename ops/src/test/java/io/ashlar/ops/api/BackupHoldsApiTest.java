@@ -3,16 +3,16 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
-import io.ashlar.ops.backup.BackupHold;
-import io.ashlar.ops.backup.Backups;
-import io.ashlar.ops.backup.SampleBackups;
+import io.ashlar.ops.backup.store.BackupHold;
+import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.SampleBackups;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class BackupHoldsApiTest {
     private static final String BACKUPS = "/v1/backup-stores/main/volumes/db/backups";

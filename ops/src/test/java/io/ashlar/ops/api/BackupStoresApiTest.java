@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -12,14 +11,14 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DrillRun;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.ops.action.ClusterAccess;
-import io.ashlar.ops.api.resource.ApiSettings;
-import io.ashlar.ops.backup.BackupKey;
-import io.ashlar.ops.backup.BackupOwner;
-import io.ashlar.ops.backup.Backups;
-import io.ashlar.ops.backup.HangingFile;
-import io.ashlar.ops.backup.SampleBackups;
+import io.ashlar.ops.api.job.ApiSettings;
+import io.ashlar.ops.backup.store.BackupKey;
+import io.ashlar.ops.backup.store.BackupOwner;
+import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.HangingFile;
+import io.ashlar.ops.backup.store.SampleBackups;
 import io.ashlar.ops.cli.CommandRunner;
+import io.ashlar.ops.cluster.ClusterAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Checks how the API finds backup stores, and what callers notice of one that fails. */
 @Timeout(50)

@@ -3,7 +3,6 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -11,7 +10,7 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.ops.report.EventsReport;
+import io.ashlar.ops.cluster.EventsReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Checks that a request that is repeated with its key has one effect. */
 class IdempotencyTest {

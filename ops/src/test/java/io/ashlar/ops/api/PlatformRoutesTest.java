@@ -3,17 +3,16 @@ package io.ashlar.ops.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.ops.action.rewrite.SnapshotRevert;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.TokenClient;
-import io.ashlar.ops.report.RevertReport;
+import io.ashlar.ops.volume.RevertReport;
+import io.ashlar.ops.volume.SnapshotRevert;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What the drivers of virtual machine platforms need from the API. */
 class PlatformRoutesTest {

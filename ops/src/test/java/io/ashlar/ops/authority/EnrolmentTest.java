@@ -25,7 +25,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.ops.agent.Agent;
 import io.ashlar.ops.cli.CommandRunner;
-import io.ashlar.ops.doctor.CertificateCheck;
+import io.ashlar.ops.health.doctor.CertificateCheck;
 import io.ashlar.ops.process.TlsServer;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;

@@ -29,7 +29,7 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 class CommandStyleTest extends OnFakeSite {
 
-    /** The commands without {@code --wait}. Any other command must be {@link LongRunning}. */
+    /** The commands without {@code --wait}. Any other command must be {@code LongRunning}. */
     private static final String NOT_LONG =
             String.join(
                     "|",

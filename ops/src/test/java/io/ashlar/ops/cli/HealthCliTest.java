@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.raft.PeerState;
-import io.ashlar.ops.explain.GroupDiagnosis;
-import io.ashlar.ops.explain.Urgency;
+import io.ashlar.ops.health.GroupDiagnosis;
+import io.ashlar.ops.health.Urgency;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

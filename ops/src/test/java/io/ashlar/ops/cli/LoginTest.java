@@ -10,7 +10,7 @@ import io.ashlar.common.config.ServerCertificate;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.ops.api.TestApi;
-import io.ashlar.ops.api.resource.ApiSettings;
+import io.ashlar.ops.api.job.ApiSettings;
 import io.ashlar.ops.authority.Applicant;
 import io.ashlar.ops.authority.Enrolment;
 import io.ashlar.ops.cli.config.LoginFile;

@@ -2,6 +2,7 @@ package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.ops.cli.config.TrustedNetworkOption;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;

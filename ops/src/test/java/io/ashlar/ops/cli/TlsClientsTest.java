@@ -8,7 +8,7 @@ import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NbdSecurity;
 import io.ashlar.metadata.model.ServerLoad;
-import io.ashlar.ops.doctor.AccessCheck;
+import io.ashlar.ops.health.doctor.AccessCheck;
 import io.ashlar.ops.process.TlsServer;
 import io.ashlar.ops.process.TlsServer.ClientAuthority;
 import io.ashlar.ops.testing.MemoryCluster;

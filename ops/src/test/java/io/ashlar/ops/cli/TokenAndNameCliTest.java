@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.ops.action.Tokens;
+import io.ashlar.ops.cluster.Tokens;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the commands for tokens, renaming and labels against an in-memory metadata group. */
 class TokenAndNameCliTest extends CommandRunner {

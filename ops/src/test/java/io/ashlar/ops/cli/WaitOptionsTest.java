@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.time.Durations;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
-import io.ashlar.ops.backup.SampleBackups;
+import io.ashlar.ops.backup.store.SampleBackups;
 import io.ashlar.ops.testing.SampleRewrites;
 import java.nio.file.Files;
 import java.nio.file.Path;

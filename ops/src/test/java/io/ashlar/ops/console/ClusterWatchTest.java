@@ -2,14 +2,13 @@ package io.ashlar.ops.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.ops.explain.Overview;
-import io.ashlar.ops.report.ExplainReport;
+import io.ashlar.ops.health.ExplainReport;
+import io.ashlar.ops.health.Overview;
 import io.ashlar.ops.json.Json;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the console's data, and the queries that it costs. */
 class ClusterWatchTest {

@@ -3,9 +3,6 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ashlar.metadata.api.MetadataClient;
-import tools.jackson.databind.JsonNode;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotName;
@@ -13,21 +10,23 @@ import io.ashlar.dataplane.lease.VolumeHost;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.action.ClusterAccess;
-import io.ashlar.ops.action.VolumeExports;
-import io.ashlar.ops.action.snapshot.SnapshotCreation;
-import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.api.ApiClient;
 import io.ashlar.ops.attach.PlainClient;
-import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.cluster.ClusterAccess;
+import io.ashlar.ops.snapshot.SnapshotCreation;
+import io.ashlar.ops.snapshot.VolumeExports;
 import io.ashlar.ops.tables.TableExport;
+import io.ashlar.ops.volume.RecoverableVolumes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +46,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Creates, attaches, snapshots, backs up and deletes volumes, {@code -Dashlar.cycles} times. The

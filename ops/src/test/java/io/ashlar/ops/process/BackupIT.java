@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
@@ -16,14 +15,14 @@ import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.action.volume.DiskIdentities;
-import io.ashlar.ops.action.volume.VolumeDeletion;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
-import io.ashlar.ops.backup.Backups;
-import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.backup.store.Backups;
+import io.ashlar.ops.backup.store.SnapshotSource;
 import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.testing.FaultyClient;
+import io.ashlar.ops.volume.DiskIdentities;
+import io.ashlar.ops.volume.VolumeDeletion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Backs up volumes to a directory, restores them, and compares their contents. */
 @ExtendWith(OnSharedCluster.class)

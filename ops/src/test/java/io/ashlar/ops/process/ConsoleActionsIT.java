@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.cli.CommandRunner;
-import io.ashlar.ops.report.VolumeReport;
+import io.ashlar.ops.volume.VolumeReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

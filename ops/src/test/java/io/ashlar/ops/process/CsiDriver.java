@@ -1,12 +1,12 @@
 package io.ashlar.ops.process;
 
-import io.ashlar.ops.csi.CsiRequests;
-import com.google.protobuf.Parser;
-import com.google.protobuf.Message;
-import io.ashlar.ops.csi.UnixClient;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import io.ashlar.grpc.CallFailure;
+import io.ashlar.ops.kubernetes.CsiRequests;
+import io.ashlar.ops.kubernetes.UnixClient;
 import io.grpc.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,23 +1,22 @@
 package io.ashlar.ops.process;
 
-import io.ashlar.ops.csi.CsiRequests;
-import csi.v1.Csi.CreateVolumeResponse;
-import csi.v1.Csi.CreateVolumeRequest;
-import csi.v1.Csi.Volume;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
+import csi.v1.Csi.CreateVolumeRequest;
+import csi.v1.Csi.CreateVolumeResponse;
+import csi.v1.Csi.Volume;
 import io.ashlar.grpc.CallFailure;
-import io.grpc.Status;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.ops.action.BackupStoreAccess;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.csi.DriverOptions;
-import io.ashlar.ops.csi.FakeApiServer;
-import io.ashlar.ops.csi.node.NodeKey;
+import io.ashlar.ops.backup.store.BackupStoreAccess;
+import io.ashlar.ops.kubernetes.CsiRequests;
+import io.ashlar.ops.kubernetes.DriverOptions;
+import io.ashlar.ops.kubernetes.FakeApiServer;
+import io.ashlar.ops.kubernetes.node.NodeKey;
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Restores the backups of claims through CreateVolume, whose calls never wait for the copy. */
 @ExtendWith(OnSharedCluster.Plain.class)

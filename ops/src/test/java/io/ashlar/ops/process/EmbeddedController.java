@@ -1,24 +1,24 @@
 package io.ashlar.ops.process;
 
-import io.ashlar.ops.csi.CsiRequests;
-import com.google.protobuf.Parser;
-import com.google.protobuf.Empty;
-import com.google.protobuf.Message;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.grpc.CallFailure;
-import io.grpc.Status;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.csi.CsiCluster;
-import io.ashlar.ops.csi.Driver;
-import io.ashlar.ops.csi.DriverOptions;
-import io.ashlar.ops.csi.node.NodeKey;
+import io.ashlar.ops.kubernetes.CsiCluster;
+import io.ashlar.ops.kubernetes.CsiRequests;
+import io.ashlar.ops.kubernetes.Driver;
+import io.ashlar.ops.kubernetes.DriverOptions;
+import io.ashlar.ops.kubernetes.node.NodeKey;
+import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -21,7 +21,7 @@ import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.api.ApiServer;
-import io.ashlar.ops.api.resource.ApiSettings;
+import io.ashlar.ops.api.job.ApiSettings;
 import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.runner.Runner;
 import io.ashlar.ops.testing.FaultyClient;

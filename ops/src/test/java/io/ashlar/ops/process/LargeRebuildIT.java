@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.metadata.model.NewsKind;
-import io.ashlar.ops.report.VolumeReport;
+import io.ashlar.ops.volume.VolumeReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

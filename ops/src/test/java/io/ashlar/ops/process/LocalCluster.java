@@ -1,8 +1,5 @@
 package io.ashlar.ops.process;
 
-import io.ashlar.ops.json.Json;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.TlsFiles;
@@ -17,7 +14,6 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
-import io.ashlar.ops.action.volume.RecoverableVolumes;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.authority.Applicant;
@@ -26,7 +22,9 @@ import io.ashlar.ops.authority.JoinToken;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.OfflineEnrolment;
 import io.ashlar.ops.cli.CommandRunner;
-import io.ashlar.ops.report.VolumeReport;
+import io.ashlar.ops.json.Json;
+import io.ashlar.ops.volume.RecoverableVolumes;
+import io.ashlar.ops.volume.VolumeReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -46,6 +44,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A cluster of real processes, run by {@code ops/local-cluster} in {@code target/clusters/NAME}.

@@ -1,6 +1,5 @@
 package io.ashlar.ops.process;
 
-import java.util.Map;
 import static io.ashlar.ops.nvmeclient.AnaState.NON_OPTIMIZED;
 import static io.ashlar.ops.nvmeclient.AnaState.OPTIMIZED;
 import static io.ashlar.ops.nvmeclient.Status.SUCCESS;
@@ -12,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
@@ -23,8 +21,8 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.raft.RaftMetadataClient;
-import io.ashlar.ops.action.volume.VolumeHandover;
 import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.health.TopReport;
 import io.ashlar.ops.nvmeclient.AnaState;
 import io.ashlar.ops.nvmeclient.CommandException;
 import io.ashlar.ops.nvmeclient.Controller;
@@ -32,8 +30,8 @@ import io.ashlar.ops.nvmeclient.DiscoveryEntry;
 import io.ashlar.ops.nvmeclient.HostOptions;
 import io.ashlar.ops.nvmeclient.Initiator;
 import io.ashlar.ops.nvmeclient.Status;
-import io.ashlar.ops.report.TopReport;
-import io.ashlar.ops.report.VolumeReport;
+import io.ashlar.ops.volume.VolumeHandover;
+import io.ashlar.ops.volume.VolumeReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -63,6 +62,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Uses volumes over NVMe/TCP with the Java initiator. All tests share one cluster, and each has its

@@ -14,7 +14,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.attach.BulkClient;
-import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.store.Backups;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;

@@ -18,7 +18,7 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.model.replication.RemoteSettings;
 import io.ashlar.ops.api.TestApi;
-import io.ashlar.ops.api.resource.ApiSettings;
+import io.ashlar.ops.api.job.ApiSettings;
 import io.ashlar.ops.authority.Applicant;
 import io.ashlar.ops.authority.Enrolment;
 import io.ashlar.ops.authority.TlsDirectory;

@@ -1,9 +1,10 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.ops.testing.MemoryCluster;
-import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.ops.json.Json;
+import io.ashlar.ops.testing.MemoryCluster;
+import io.ashlar.ops.volume.VolumesReport;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

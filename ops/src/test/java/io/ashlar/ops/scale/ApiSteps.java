@@ -1,13 +1,13 @@
 package io.ashlar.ops.scale;
 
-import io.ashlar.metadata.model.StorageQuota;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
-import io.ashlar.ops.action.Tokens;
+import io.ashlar.metadata.model.StorageQuota;
+import io.ashlar.ops.cluster.Tokens;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,12 +1,10 @@
 package io.ashlar.ops.tables;
 
-import io.ashlar.ops.json.Json;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.json.JsonMapper;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.journal.Position;
@@ -16,8 +14,9 @@ import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
-import io.ashlar.ops.action.TableFiles;
-import io.ashlar.ops.report.RebuildReport;
+import io.ashlar.ops.json.Json;
+import io.ashlar.ops.machine.RebuildReport;
+import io.ashlar.ops.machine.TableFiles;
 import io.ashlar.ops.tables.ServerWords.DeviceWords;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
 import java.io.IOException;
@@ -31,6 +30,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests description files, which operators copy between machines and may reformat. */
 class SurveyTest {

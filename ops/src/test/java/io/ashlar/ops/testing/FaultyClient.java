@@ -9,7 +9,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.cluster.ClusterAccess;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,26 @@
 package io.ashlar.ops.api.resource;
 
 import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.ops.api.job.ApiSettings;
+import io.ashlar.ops.api.job.JobRunner;
 import io.ashlar.ops.api.route.Route;
-import io.ashlar.ops.apiclient.RelayMessages;
+import io.ashlar.ops.apiclient.relay.RelayMessages;
+import io.ashlar.ops.backup.api.BackupRoutes;
+import io.ashlar.ops.backup.api.RewriteRoutes;
+import io.ashlar.ops.backup.api.ScheduleRoutes;
+import io.ashlar.ops.backup.api.SelectorRoutes;
+import io.ashlar.ops.backup.api.SourceRoutes;
+import io.ashlar.ops.health.api.EventRoutes;
+import io.ashlar.ops.host.api.HostKeyRoutes;
+import io.ashlar.ops.machine.api.ClusterRoutes;
+import io.ashlar.ops.machine.api.ServerRoutes;
+import io.ashlar.ops.machine.api.SpaceRoutes;
+import io.ashlar.ops.replication.api.RemoteRoutes;
+import io.ashlar.ops.replication.api.ReplicationRoutes;
+import io.ashlar.ops.snapshot.api.SnapshotRoutes;
+import io.ashlar.ops.volume.api.DeletionRoutes;
+import io.ashlar.ops.volume.api.PublicationRoutes;
+import io.ashlar.ops.volume.api.VolumeRoutes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

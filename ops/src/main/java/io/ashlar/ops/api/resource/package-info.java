@@ -1,7 +1,4 @@
-/**
- * The routes of the management API, one class for each kind of resource, with the records of their
- * JSON bodies. Released routes and fields never change; only add.
- */
+/** The table of the API's routes, and the routes that belong to no subject: jobs, and the relay for commands after {@code ashlar login}. */
 @NullMarked
 package io.ashlar.ops.api.resource;
 

@@ -13,7 +13,7 @@ import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.ops.action.ClusterAccess;
+import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.Precondition;
 import java.util.HashSet;
 import java.util.Optional;

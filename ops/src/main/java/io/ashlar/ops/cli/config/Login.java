@@ -1,7 +1,7 @@
 package io.ashlar.ops.cli.config;
 
 import io.ashlar.common.config.TrustedAuthorities;
-import io.ashlar.ops.apiclient.RelayClient;
+import io.ashlar.ops.apiclient.relay.RelayClient;
 import java.util.List;
 
 /**

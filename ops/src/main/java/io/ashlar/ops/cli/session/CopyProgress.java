@@ -1,6 +1,6 @@
 package io.ashlar.ops.cli.session;
 
-import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.cluster.Progress;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
-import io.ashlar.ops.apiclient.RelayMessages;
+import io.ashlar.ops.apiclient.relay.RelayMessages;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ashlar.ops.cli.session;
 
-import io.ashlar.ops.apiclient.ApiJobs;
+import io.ashlar.ops.apiclient.relay.ApiJobs;
 import io.ashlar.ops.tool.IfEnded;
 import java.io.PrintWriter;
 import java.util.Optional;

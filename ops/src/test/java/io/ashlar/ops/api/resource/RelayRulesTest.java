@@ -3,6 +3,7 @@ package io.ashlar.ops.api.resource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.metadata.api.Command;
+import io.ashlar.ops.api.job.ApiSettings;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.TestCalls;
 import io.ashlar.ops.testing.FaultyClient;

@@ -1,0 +1,5 @@
+/** The API's routes for backups, rewrites, sources and schedules. */
+@NullMarked
+package io.ashlar.ops.backup.api;
+
+import org.jspecify.annotations.NullMarked;

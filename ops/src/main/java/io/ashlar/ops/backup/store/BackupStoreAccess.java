@@ -1,0 +1,132 @@
+package io.ashlar.ops.backup.store;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.StoreReference;
+import io.ashlar.metadata.model.StoreRow;
+import io.ashlar.ops.cluster.ClusterAccess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A backup store as schedules and restores record it. Every process opens its stores here. Secrets
+ * are read at each opening, so that changing them needs no restart.
+ *
+ * @param location a directory, or an address such as {@code s3://BUCKET/PREFIX}
+ * @param keySource the path of a key file, a {@link StoreReference}, or empty
+ */
+public record BackupStoreAccess(String location, String keySource) {
+
+    /** Describes a store that is not registered. */
+    public BackupStoreAccess(String location, Optional<Path> key) {
+        this(
+                location,
+                key.map(Path::toString)
+                        .map(path -> StoreReference.isReference(path) ? "./" + path : path)
+                        .orElse(""));
+    }
+
+    public static BackupStoreAccess of(StoreRow row) {
+        return new BackupStoreAccess(row.location(), StoreReference.toStore(row.name()));
+    }
+
+    public static BackupStoreAccess of(BackupTask task) {
+        return new BackupStoreAccess(task.store(), task.keyFile());
+    }
+
+    /** Returns the store that a restore reads. */
+    public static BackupStoreAccess of(RewriteSource source) {
+        if (source.store().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "the location of the backup's store is not recorded: repeat the restore command");
+        }
+        return new BackupStoreAccess(source.store(), source.keyFile());
+    }
+
+    /** Returns the store of a recovery kit. */
+    public static BackupStoreAccess ofKit(Path kit) {
+        if (Files.exists(kit) && !Files.isRegularFile(kit)) { // it is read again at each opening
+            throw new StorageException(ErrorCode.INVALID, kit + " is not a regular file");
+        }
+        return new BackupStoreAccess(
+                RecoveryKit.read(kit).location(),
+                StoreReference.toKit(StoreLocation.absolute(kit)));
+    }
+
+    private Optional<Path> keyFile() {
+        return Optional.of(keySource)
+                .filter(text -> !text.isEmpty() && !StoreReference.isReference(text))
+                .map(Path::of);
+    }
+
+    /** Returns the key's source in a form that does not depend on the working directory. */
+    public String recordedKeySource() {
+        return keyFile().map(StoreLocation::absolute).orElse(keySource);
+    }
+
+    /** Returns the task of a schedule for this store. */
+    public BackupTask task(BackupTask.Keep keep) {
+        return new BackupTask(StoreLocation.of(location), recordedKeySource(), keep);
+    }
+
+    /** Opens the store, runs {@code work} and closes the store. */
+    public <R> R use(ClusterAccess cluster, Consumer<String> warnings, Function<Backups, R> work) {
+        Optional<BackupKey> key = keyFile().map(BackupKey::read);
+        try (Backups backups = open(cluster, key, /* uncached= */ false)) {
+            R result = work.apply(backups.warningTo(warnings));
+            key.ifPresent(used -> used.warnings().forEach(warnings));
+            return result;
+        }
+    }
+
+    /**
+     * Opens the store. Only a registered one needs the cluster.
+     *
+     * @param uncached whether no read may be answered from this machine's page cache
+     */
+    public Backups open(ClusterAccess cluster, boolean uncached) {
+        return open(cluster, keyFile().map(BackupKey::read), uncached);
+    }
+
+    private Backups open(ClusterAccess cluster, Optional<BackupKey> key, boolean uncached) {
+        return StoreReference.name(keySource)
+                .map(name ->
+                        requireMarker(
+                                name, open(new NamedStores(cluster).definition(name), uncached)))
+                .or(() ->
+                        StoreReference.kit(keySource)
+                                .map(kit -> open(RecoveryKit.read(Path.of(kit)), uncached)))
+                .orElseGet(() ->
+                        uncached
+                                ? Backups.openUncached(location, key)
+                                : Backups.open(location, key))
+                .withOptions(StoreReference.options(location, keySource));
+    }
+
+    private Backups open(StoreDefinition store, boolean uncached) {
+        if (!store.location().equals(location)) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "store '%s' is no longer at %s".formatted(store.name(), location));
+        }
+        return Backups.open(store, uncached);
+    }
+
+    private Backups requireMarker(String name, Backups backups) {
+        try {
+            if (!backups.marker().exists()) {
+                throw NamedStores.unmarked(name, location);
+            }
+            return backups;
+        } catch (RuntimeException e) {
+            backups.close();
+            throw e;
+        }
+    }
+}

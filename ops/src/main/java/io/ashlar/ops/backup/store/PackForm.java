@@ -1,0 +1,193 @@
+package io.ashlar.ops.backup.store;
+
+import io.ashlar.common.crypt.Sha256;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.objects.Compression;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.GCMParameterSpec;
+
+/**
+ * Encodes and decodes packs, the objects that hold a backup's data and maps. A pack is a header
+ * followed by frames. Each frame is compressed, and then either encrypted with AES-GCM or followed
+ * by a checksum. The nonce is the frame's offset and the pack's name is authenticated, so one
+ * encrypted frame cannot be substituted for another. The header of an unencrypted pack has a hash
+ * of its name.
+ */
+final class PackForm {
+
+    static final int HEADER_BYTES = 40;
+
+    private static final long MAGIC = 0x4153_4842_4143_4b31L; // ASHBACK1
+    private static final long NAMED = 0x4153_484e_414d_4531L; // ASHNAME1
+    private static final int SALT_BYTES = 32;
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BITS = 128;
+    private static final int CHECKSUM_BYTES = 4;
+    private static final int MOST_RAW_BYTES = 1 << 30;
+
+    private final Compression compression;
+    private final Optional<BackupKey> key;
+    private final SecureRandom random = new SecureRandom();
+
+    PackForm(Compression compression, Optional<BackupKey> key) {
+        this.compression = compression;
+        this.key = key;
+    }
+
+    /**
+     * Returns the header of a new pack. Without a key it needs no salt, and identifies the pack.
+     */
+    byte[] header(String pack) {
+        return key.isEmpty() ? namedHeader(pack) : saltedHeader();
+    }
+
+    private static byte[] namedHeader(String pack) {
+        byte[] hash = Sha256.digest().digest(pack.getBytes(StandardCharsets.UTF_8));
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putLong(NAMED);
+        return header.put(hash, 0, header.remaining()).array();
+    }
+
+    /** Whether a header was written for another pack. Earlier releases wrote a random salt. */
+    private static boolean isOfOtherPack(byte[] header, String pack) {
+        return header.length >= HEADER_BYTES
+                && ByteBuffer.wrap(header).getLong(Long.BYTES) == NAMED
+                && !Arrays.equals(header, 0, HEADER_BYTES, namedHeader(pack), 0, HEADER_BYTES);
+    }
+
+    private byte[] saltedHeader() {
+        byte[] salt = new byte[SALT_BYTES];
+        random.nextBytes(salt);
+        return ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).put(salt).array();
+    }
+
+    /** Encodes an object that consists of a header and one frame. */
+    byte[] sealObject(String name, byte[] raw) {
+        byte[] header = saltedHeader();
+        byte[] frame = seal(header, name, HEADER_BYTES, compress(raw));
+        return ByteBuffer.allocate(header.length + frame.length).put(header).put(frame).array();
+    }
+
+    /**
+     * Decodes an object that {@link #sealObject} encoded.
+     *
+     * @throws StorageException {@code CORRUPT} if the object is damaged
+     */
+    byte[] openObject(String name, byte[] object) {
+        if (object.length < HEADER_BYTES) {
+            throw new StorageException(ErrorCode.CORRUPT, name + " is truncated");
+        }
+        byte[] frame = Arrays.copyOfRange(object, HEADER_BYTES, object.length);
+        return open(object, new Place(name, HEADER_BYTES, frame.length), frame);
+    }
+
+    static boolean hasMagic(byte[] object) {
+        return object.length >= Long.BYTES && ByteBuffer.wrap(object).getLong() == MAGIC;
+    }
+
+    /**
+     * Compresses a frame. This is the slow step; unlike {@link #seal} it needs no offset, so it can
+     * run on any thread.
+     */
+    byte[] compress(byte[] raw) {
+        byte[] small = compression.compress(raw);
+        return ByteBuffer.allocate(4 + small.length).putInt(raw.length).put(small).array();
+    }
+
+    /** Encrypts a compressed frame for its offset in a pack, or adds its checksum. */
+    byte[] seal(byte[] header, String pack, int offset, byte[] compressed) {
+        if (key.isEmpty()) {
+            return ByteBuffer.allocate(compressed.length + CHECKSUM_BYTES)
+                    .put(compressed)
+                    .putInt(checksum(compressed, compressed.length))
+                    .array();
+        }
+        try {
+            return cipher(Cipher.ENCRYPT_MODE, header, pack, offset, key.get()).doFinal(compressed);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("a JDK without AES-GCM", e);
+        }
+    }
+
+    /**
+     * Verifies, decrypts and decompresses a frame.
+     *
+     * @throws StorageException {@code CORRUPT} if it is damaged
+     */
+    byte[] open(byte[] header, Place place, byte[] sealed) {
+        byte[] frame = unseal(header, place, sealed);
+        int size = frame.length < 4 ? -1 : ByteBuffer.wrap(frame).getInt();
+        if (size < 0 || size > MOST_RAW_BYTES) {
+            throw damaged(place);
+        }
+        try {
+            return compression.decompress(frame, 4, size);
+        } catch (IllegalArgumentException e) {
+            throw damaged(place, e);
+        }
+    }
+
+    private byte[] unseal(byte[] header, Place place, byte[] sealed) {
+        if (!hasMagic(header)) {
+            throw damaged(place);
+        }
+        if (key.isEmpty()) {
+            if (isOfOtherPack(header, place.pack())) {
+                throw new StorageException(
+                        ErrorCode.CORRUPT,
+                        place.pack() + " is damaged, or was replaced by another object");
+            }
+            int length = sealed.length - CHECKSUM_BYTES;
+            if (length < 0 || ByteBuffer.wrap(sealed).getInt(length) != checksum(sealed, length)) {
+                throw damaged(place);
+            }
+            return Arrays.copyOf(sealed, length);
+        }
+        try {
+            return cipher(Cipher.DECRYPT_MODE, header, place.pack(), place.offset(), key.get())
+                    .doFinal(sealed);
+        } catch (AEADBadTagException e) {
+            throw damaged(place, e);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("a JDK without AES-GCM", e);
+        }
+    }
+
+    private static Cipher cipher(int mode, byte[] header, String pack, int offset, BackupKey key)
+            throws GeneralSecurityException {
+        byte[] salt = Arrays.copyOfRange(header, HEADER_BYTES - SALT_BYTES, HEADER_BYTES);
+        SecretKey own = key.derive(salt, "ashlar backup pack");
+        byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(8, offset).array();
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, own, new GCMParameterSpec(TAG_BITS, nonce));
+        cipher.updateAAD(pack.getBytes(StandardCharsets.UTF_8));
+        return cipher;
+    }
+
+    private static int checksum(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+
+    private static StorageException damaged(Place place) {
+        return new StorageException(ErrorCode.CORRUPT, text(place));
+    }
+
+    private static StorageException damaged(Place place, Exception why) {
+        return new StorageException(ErrorCode.CORRUPT, text(place), why);
+    }
+
+    private static String text(Place place) {
+        return "%s is damaged at %s".formatted(place.pack(), place.offset());
+    }
+}

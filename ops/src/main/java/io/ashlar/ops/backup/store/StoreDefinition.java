@@ -1,0 +1,35 @@
+package io.ashlar.ops.backup.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ashlar.common.objects.BucketSettings;
+import java.util.Optional;
+
+/**
+ * All that is needed to use a named backup store.
+ *
+ * @param key the line that a key file would have; empty if the store is not encrypted
+ */
+public record StoreDefinition(String name, String location, String key, BucketSettings bucket) {
+    /** Identifies the key without revealing it; empty if there is none. */
+    public String keyId() {
+        return backupKey().map(BackupKey::id).orElse("");
+    }
+
+    public boolean isDirectory() {
+        return !location.contains("://");
+    }
+
+    public StoreDefinition with(BucketSettings other) {
+        return new StoreDefinition(name, location, key, other);
+    }
+
+    Optional<BackupKey> backupKey() {
+        return key.isEmpty() ? Optional.empty() : Optional.of(new BackupKey(key.getBytes(UTF_8)));
+    }
+
+    @Override
+    public String toString() {
+        return "store " + name + " at " + location;
+    }
+}

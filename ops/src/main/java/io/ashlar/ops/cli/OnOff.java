@@ -1,7 +1,0 @@
-package io.ashlar.ops.cli;
-
-/** The value of an option that enables or disables a feature. */
-public enum OnOff {
-    ON,
-    OFF
-}

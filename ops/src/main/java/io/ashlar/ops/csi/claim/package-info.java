@@ -1,5 +1,0 @@
-/** Applies what claims and storage classes request: parameters, schedules and restores. */
-@NullMarked
-package io.ashlar.ops.csi.claim;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The CSI controller's calls for volumes, snapshots and replication. */
-@NullMarked
-package io.ashlar.ops.csi.controller;
-
-import org.jspecify.annotations.NullMarked;

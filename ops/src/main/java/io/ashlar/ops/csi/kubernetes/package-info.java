@@ -1,8 +1,0 @@
-/**
- * A small client of the Kubernetes API. Objects are JSON trees, so that an update keeps the fields
- * that Ashlar does not know.
- */
-@NullMarked
-package io.ashlar.ops.csi.kubernetes;
-
-import org.jspecify.annotations.NullMarked;

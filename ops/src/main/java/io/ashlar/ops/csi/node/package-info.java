@@ -1,5 +1,0 @@
-/** The CSI Node service: attaches, formats, mounts and trims volumes on one machine. */
-@NullMarked
-package io.ashlar.ops.csi.node;
-
-import org.jspecify.annotations.NullMarked;

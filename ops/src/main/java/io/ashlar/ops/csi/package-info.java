@@ -1,9 +1,0 @@
-/**
- * The Container Storage Interface (CSI) driver, which provides volumes to Kubernetes. The CSI
- * specification defines the calls; ops/docs/install/kubernetes.md describes how Ashlar implements
- * them.
- */
-@NullMarked
-package io.ashlar.ops.csi;
-
-import org.jspecify.annotations.NullMarked;

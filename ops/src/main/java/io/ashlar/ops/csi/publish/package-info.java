@@ -1,5 +1,0 @@
-/** Publishes volumes to nodes, and defines the context that the controller passes to a node. */
-@NullMarked
-package io.ashlar.ops.csi.publish;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,153 @@
+package io.ashlar.ops.health.cli;
+
+import io.ashlar.common.config.ClusterAddresses;
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query.ShowStatus;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
+import io.ashlar.metadata.raft.PeerState;
+import io.ashlar.metadata.raft.PeerSurvey;
+import io.ashlar.ops.cli.session.GroupProbe;
+import io.ashlar.ops.cli.session.PeerVersions;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.health.DoctorReport;
+import io.ashlar.ops.health.doctor.AccessCheck;
+import io.ashlar.ops.health.doctor.CertificateCheck;
+import io.ashlar.ops.health.doctor.ClusterCheck;
+import io.ashlar.ops.health.doctor.MachineCheck;
+import io.ashlar.ops.machine.ClusterVersions;
+import io.ashlar.ops.report.Warning;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+
+/**
+ * {@code ashlar doctor}: checks this machine, its certificates, the metadata peers and the servers.
+ */
+@Command(
+        name = "doctor",
+        description =
+                "Checks this machine and the cluster for current and likely "
+                        + "problems. The exit code is 1 if it finds any.")
+public final class DoctorCommand implements Callable<Integer> {
+
+    private static final int TIMEOUT_MILLIS = 2_000;
+
+    private record State(Answer.Status status, Answer.Servers servers) {
+        static State ask(MetadataClient metadata) {
+            return new State(
+                    metadata.ask(new ShowStatus(), Answer.Status.class), metadata.serverDetails());
+        }
+    }
+
+    private final Session session;
+    private final List<String> checked = new ArrayList<>();
+    private final List<Warning> problems = new ArrayList<>();
+    private final List<Warning> warnings = new ArrayList<>();
+    private ClusterVersions versions = new ClusterVersions(List.of());
+
+    public DoctorCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        checked.add("this machine's limits and clock");
+        problems.addAll(MachineCheck.look());
+        Optional<Path> tls = session.tlsDirectory();
+        if (tls.isPresent()) {
+            checked.add("certificates");
+            problems.addAll(CertificateCheck.of(tls.get(), Instant.now()));
+        }
+        tls.map(ClusterAddresses::in)
+                .filter(known -> known.metadata().isEmpty() && !known.nbd().isEmpty())
+                .ifPresentOrElse(this::checkFromHost, this::checkCluster);
+        session.print(new DoctorReport(checked, problems, versions, warnings));
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    /** A host has no access to the metadata group. */
+    private void checkFromHost(ClusterAddresses cluster) {
+        checked.add("servers' NBD ports");
+        for (HostPort server : cluster.nbd()) {
+            if (!listens(server)) {
+                problems.add(
+                        new Warning(
+                                "port",
+                                server.toString(),
+                                server
+                                        + " is unreachable from this machine: check the server and the firewall"));
+            }
+        }
+    }
+
+    private void checkCluster() {
+        checked.add("metadata peers");
+        PeerSurvey survey = session.survey();
+        try {
+            check(State.ask(session), survey);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            problems.add(new Warning("metadata", "group", String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void check(State state, PeerSurvey survey) {
+        var _ =
+                survey.over()
+                        .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+        List<PeerState> peers = survey.peers();
+        versions =
+                ClusterVersions.of(
+                        PeerVersions.ask(
+                                new GroupProbe.Direct(session, survey), peers, state.status()),
+                        state.servers());
+        checked.add("servers' disks, ports and versions");
+
+        warnings.addAll(AccessCheck.of(state.servers(), session.tlsDirectory().isPresent()));
+        List<Warning> down =
+                peers.stream()
+                        .filter(peer -> !peer.isReachable() && peer.role() != PeerState.Role.BUSY)
+                        .map(DoctorCommand::unreachable)
+                        .toList();
+        // A peer's own answer says more than the leader knows of it.
+        List<Problem> known =
+                state.status().problems().stream()
+                        .filter(problem -> down.isEmpty() || !problem.is(ProblemKind.PEER_DOWN))
+                        .toList();
+        checked.add("volumes");
+        problems.addAll(ClusterCheck.of(state.servers(), known, versions, DoctorCommand::listens));
+        problems.addAll(down);
+    }
+
+    private static Warning unreachable(PeerState peer) {
+        return new Warning(
+                "metadata",
+                peer.address().toString(),
+                "metadata peer %s: start it again, or correct --metadata".formatted(peer));
+    }
+
+    public static boolean listens(HostPort address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address.resolve(), TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

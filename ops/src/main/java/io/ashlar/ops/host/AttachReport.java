@@ -1,0 +1,32 @@
+package io.ashlar.ops.host;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.ops.report.Report;
+
+/**
+ * The result of attaching a volume as a block device of this machine.
+ *
+ * @param volume the volume's name
+ * @param device the device path
+ * @param server the address of the connected server
+ * @param size the size in bytes
+ * @param connections the number of connections to the server
+ * @param takenOver whether the device was already attached and was only taken over
+ */
+public record AttachReport(
+        String volume, String device, String server, long size, int connections, boolean takenOver)
+        implements Report {
+
+    @Override
+    public String text() {
+        return "%s %s at %s (%s, %d connection%s), served by %s"
+                .formatted(
+                        takenOver ? "keeping" : "attached",
+                        volume,
+                        device,
+                        new ByteSize(size),
+                        connections,
+                        connections == 1 ? "" : "s",
+                        server);
+    }
+}

@@ -1,0 +1,81 @@
+package io.ashlar.ops.host;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.tool.Tool;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Creates a file system on a volume, if the user has asked for one and the volume is blank.
+ *
+ * @param hasData asks the cluster whether any block of the volume is allocated
+ */
+public record Formatting(Optional<Type> wanted, BooleanSupplier hasData) {
+
+    /** The file systems that can be created. */
+    public enum Type {
+        /** With multiple mount protection, the kernel refuses a mount on a second machine. */
+        EXT4("e2fsprogs", "-q -O mmp"),
+        XFS("xfsprogs", "-q");
+
+        private final String debianPackage;
+        private final String options;
+
+        Type(String debianPackage, String options) {
+            this.debianPackage = debianPackage;
+            this.options = options;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * Returns the type of the disk's file system, which it creates if necessary.
+     *
+     * @throws StorageException {@code INVALID} if it refuses; the disk is then unchanged
+     */
+    String prepare(Path disk) {
+        // The mkfs of an interrupted command may still be running.
+        new Tool("flock", "util-linux").run(disk.toString(), "true");
+        String found = DiskContent.type(disk);
+        if (found.isEmpty()) {
+            return create(disk);
+        }
+        if (!DiskContent.isFileSystem(disk)) {
+            throw refusal("holds " + found + ", which cannot be mounted");
+        }
+        if (wanted.isPresent() && !wanted.get().toString().equals(found)) {
+            throw refusal("already holds " + found + ": leave out --format to mount it");
+        }
+        return found;
+    }
+
+    private String create(Path disk) {
+        if (hasData.getAsBoolean() || !DiskContent.isBlank(disk)) {
+            throw refusal(
+                    "holds data but no known file system, and is not formatted. If the data is not needed, delete the volume and create it again");
+        }
+        Type type =
+                wanted.orElseThrow(() -> refusal("is blank: add --format ext4 or --format xfs"));
+        new Tool("mkfs." + type, type.debianPackage).run("-V"); // names a missing package
+        // In its own session, mkfs survives Ctrl-C and a logout. Half a file system is not blank.
+        List<String> words =
+                new ArrayList<>(List.of("--wait", "flock", disk.toString(), "mkfs." + type));
+        words.addAll(List.of(type.options.split(" ", -1)));
+        words.add(disk.toString());
+        new Tool("setsid", "util-linux").run(words.toArray(String[]::new));
+        return type.toString();
+    }
+
+    private static StorageException refusal(String reason) {
+        return new StorageException(ErrorCode.INVALID, "the volume " + reason);
+    }
+}

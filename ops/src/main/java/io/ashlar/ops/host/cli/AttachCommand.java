@@ -1,0 +1,187 @@
+package io.ashlar.ops.host.cli;
+
+import io.ashlar.common.config.ClusterAddresses;
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.MachineList;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.PublishedName;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.attach.Addresses;
+import io.ashlar.ops.attach.Attachment;
+import io.ashlar.ops.attach.NbdConnector;
+import io.ashlar.ops.attach.NbdDevice;
+import io.ashlar.ops.cli.session.OnOff;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.Arguments;
+import io.ashlar.ops.daemon.ServiceManager;
+import io.ashlar.ops.host.AttachReport;
+import io.ashlar.ops.report.DoneReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code ashlar attach}: attaches a volume as a Linux block device, and keeps running to replace
+ * failed connections until the device is detached.
+ */
+@Command(
+        name = "attach",
+        description =
+                "Attaches a volume as a block device, and keeps it connected until "
+                        + "'detach'. Needs root and the Linux nbd module.")
+public final class AttachCommand implements Runnable {
+
+    private final Session session;
+
+    @Parameters(paramLabel = "VOLUME")
+    private String volume = "";
+
+    @Option(
+            names = "--device",
+            required = true,
+            paramLabel = "/dev/nbdN",
+            description =
+                    "The block device. If the volume is already attached there, this "
+                            + "process takes over the attachment.")
+    private NbdDevice device = new NbdDevice(0);
+
+    @Option(
+            names = "--server",
+            split = ",",
+            paramLabel = "HOST:PORT",
+            description = "The NBD addresses to try, in order (default: all live servers).")
+    private List<HostPort> servers = new ArrayList<>();
+
+    @Option(
+            names = "--connections",
+            defaultValue = "1",
+            paramLabel = "N",
+            description =
+                    "The number of connections to the server, 1 to 16 (default: "
+                            + "${DEFAULT-VALUE}).")
+    private int connections;
+
+    @Option(
+            names = "--timeout",
+            defaultValue = "5",
+            paramLabel = "DURATION",
+            description =
+                    "The time after which an unanswered request is resent on another "
+                            + "connection; at least 5s (default: ${DEFAULT-VALUE}).")
+    private Duration timeout = Duration.ZERO;
+
+    @Option(
+            names = "--dead-timeout",
+            defaultValue = "300",
+            paramLabel = "DURATION",
+            description =
+                    "How long the device waits for a server before it fails requests "
+                            + "(default: ${DEFAULT-VALUE}).")
+    private Duration deadTimeout = Duration.ZERO;
+
+    @Option(
+            names = "--require-tls",
+            paramLabel = "on|off",
+            description =
+                    "With off, uses plain text if the server allows it, except on a machine of the built-in certificate authority (default: on with --tls).")
+    private Optional<OnOff> requireTls = Optional.empty();
+
+    public AttachCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public void run() {
+        try (Attachment attachment = Attachment.make(connector(), request(), this::addresses)) {
+            session.print(
+                    new AttachReport(
+                            volume,
+                            device.toString(),
+                            attachment.server().toString(),
+                            attachment.bytes(),
+                            connections,
+                            attachment.takenOver()));
+            ServiceManager.ready();
+            attachment.keep();
+            session.print(new DoneReport("detached", device.toString()));
+        }
+    }
+
+    private NbdConnector connector() {
+        if (requireTls.equals(Optional.of(OnOff.ON)) && session.tlsDirectory().isEmpty()) {
+            throw new StorageException(ErrorCode.INVALID, "--require-tls needs --tls DIR");
+        }
+        boolean plain =
+                requireTls.equals(Optional.of(OnOff.OFF))
+                        && session.tlsDirectory().flatMap(MachineList::in).isEmpty()
+                        && isServedInPlainText();
+        return plain ? NbdConnector.PLAIN : NbdConnector.encrypting(session::tls);
+    }
+
+    private boolean isServedInPlainText() {
+        try {
+            var _ = NbdConnector.PLAIN.probe(addresses(), volume);
+            return true;
+        } catch (StorageException e) {
+            return false; // the attachment reports why, unless TLS is what was missing
+        }
+    }
+
+    private Attachment.Wish request() {
+        return Arguments.checked(
+                () -> new Attachment.Wish(volume, device, connections, timeout, deadTimeout));
+    }
+
+    private List<HostPort> addresses() {
+        return servers.isEmpty() ? servers(session, volume) : servers;
+    }
+
+    /**
+     * Returns the servers to try. A host cannot ask the metadata group, and uses the list that its
+     * agent maintains. So does a member while the group is down.
+     */
+    static List<HostPort> servers(Session session, String export) {
+        Optional<ClusterAddresses> known =
+                session.tlsDirectory()
+                        .map(ClusterAddresses::in)
+                        .filter(all -> !all.nbd().isEmpty());
+        if (known.isPresent() && known.get().metadata().isEmpty()) {
+            return spread(known.get().nbd(), export);
+        }
+        // The attachment lasts for months, so it keeps no connection to the group.
+        try (MetadataClient metadata = session.connect()) {
+            return bestFirst(
+                    metadata, PublishedName.of(export).map(PublishedName::volume).orElse(export));
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE || known.isEmpty()) {
+                throw e;
+            }
+            return spread(known.get().nbd(), export);
+        }
+    }
+
+    /** Rotates the list, so that its first server does not get the clients of all volumes. */
+    private static List<HostPort> spread(List<HostPort> servers, String export) {
+        List<HostPort> rotated = new ArrayList<>(servers);
+        Collections.rotate(rotated, export.hashCode());
+        return rotated;
+    }
+
+    private static List<HostPort> bestFirst(MetadataClient metadata, String volume) {
+        return Addresses.of(
+                metadata.ask(
+                                new Query.ShowVolume(
+                                        volume, /* retained= */ false, /* former= */ true),
+                                Answer.Volume.class)
+                        .view(),
+                metadata.ask(new Query.ListServers(), Answer.Servers.class).servers());
+    }
+}

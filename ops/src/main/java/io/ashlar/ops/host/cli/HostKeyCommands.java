@@ -1,0 +1,106 @@
+package io.ashlar.ops.host.cli;
+
+import io.ashlar.common.config.ShellWord;
+import io.ashlar.metadata.model.HostKeyRow;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.host.HostKeyFile;
+import io.ashlar.ops.host.HostKeysReport;
+import io.ashlar.ops.host.NvmeHostKeys;
+import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.Report;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar host-key}: the keys with which NVMe hosts authenticate. */
+@Command(
+        name = "host-key",
+        addMethodSubcommands = false,
+        description = "Creates, rotates and removes the keys of NVMe hosts.")
+public record HostKeyCommands(Session session) {
+
+    @Command(
+            name = "create",
+            description = "Gives a host a key, unless it has one, and prints the host's key file.")
+    void create(
+            @Parameters(paramLabel = "NQN") String host,
+            @Option(
+                            names = "--prefix",
+                            defaultValue = "",
+                            paramLabel = "TEXT",
+                            description =
+                                    "Restricts the host to volumes whose names start with this text, and lets the API tokens for them manage its key.")
+                    String prefix) {
+        printFile(keys -> keys.create(host, prefix));
+    }
+
+    @Command(name = "show", description = "Prints a host's key file, with its newest key.")
+    void show(@Parameters(paramLabel = "NQN") String host) {
+        printFile(keys -> keys.get(host));
+    }
+
+    @Command(
+            name = "rotate",
+            description =
+                    "Gives a host a new key, and prints its key file. The old key works until 'confirm'.")
+    void rotate(@Parameters(paramLabel = "NQN") String host) {
+        printFile(keys -> {
+            if (keys.get(host).previous().isPresent()) {
+                session.remark(
+                        "No new key was created, because the last rotation is not confirmed yet.");
+            }
+            return keys.rotate(host);
+        });
+    }
+
+    @Command(name = "confirm", description = "Makes a host's newest key its only way to connect.")
+    void confirm(
+            @Parameters(paramLabel = "NQN") String host,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Confirms although the host is not known to use the key on all paths.")
+                    boolean force) {
+        print(keys -> {
+            keys.confirm(keys.get(host), force);
+            return new DoneReport("confirmed", host);
+        });
+    }
+
+    @Command(name = "remove", description = "Removes a host's keys, and closes their connections.")
+    void remove(
+            @Parameters(paramLabel = "NQN") String host,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Removes them although volumes are published to the host.")
+                    boolean force) {
+        print(keys -> {
+            keys.remove(host, force);
+            return new DoneReport("removed", host);
+        });
+    }
+
+    @Command(name = "list", description = "Lists the hosts that have keys.")
+    void list() {
+        print(keys -> HostKeysReport.of(keys.list()));
+    }
+
+    private void printFile(Function<NvmeHostKeys, HostKeyRow> action) {
+        print(keys -> {
+            HostKeyRow row = action.apply(keys);
+            HostKeyFile file = keys.file(row);
+            if (!row.confirmed()) {
+                session.remark(
+                        "The servers do not require this key yet. When the host has it, run: ashlar host-key confirm "
+                                + ShellWord.of(row.host()));
+            }
+            return file;
+        });
+    }
+
+    private void print(Function<NvmeHostKeys, Report> action) {
+        session.print(action.apply(new NvmeHostKeys(session)));
+    }
+}

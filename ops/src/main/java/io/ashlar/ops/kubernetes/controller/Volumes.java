@@ -1,0 +1,437 @@
+package io.ashlar.ops.kubernetes.controller;
+
+import com.google.protobuf.Int64Value;
+import csi.v1.Csi.CapacityRange;
+import csi.v1.Csi.ControllerExpandVolumeRequest;
+import csi.v1.Csi.ControllerExpandVolumeResponse;
+import csi.v1.Csi.ControllerModifyVolumeRequest;
+import csi.v1.Csi.CreateVolumeRequest;
+import csi.v1.Csi.CreateVolumeResponse;
+import csi.v1.Csi.DeleteVolumeRequest;
+import csi.v1.Csi.GetCapacityRequest;
+import csi.v1.Csi.GetCapacityResponse;
+import csi.v1.Csi.Topology;
+import csi.v1.Csi.ValidateVolumeCapabilitiesRequest;
+import csi.v1.Csi.ValidateVolumeCapabilitiesResponse;
+import csi.v1.Csi.Volume;
+import csi.v1.Csi.VolumeCapability;
+import csi.v1.Csi.VolumeContentSource;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.crypt.VolumeKey;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.grpc.CallFailure;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeSetting;
+import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.kubernetes.claim.Claims;
+import io.ashlar.ops.kubernetes.claim.Restores;
+import io.ashlar.ops.kubernetes.claim.Sizes;
+import io.ashlar.ops.kubernetes.claim.StorageClass;
+import io.ashlar.ops.kubernetes.service.ClusterCalls;
+import io.ashlar.ops.kubernetes.service.Methods;
+import io.ashlar.ops.kubernetes.service.NamedSnapshot;
+import io.ashlar.ops.kubernetes.service.Names;
+import io.ashlar.ops.kubernetes.service.OperationLocks;
+import io.ashlar.ops.kubernetes.service.Requests;
+import io.ashlar.ops.kubernetes.service.Sharing;
+import io.ashlar.ops.kubernetes.service.Zones;
+import io.ashlar.ops.machine.FreeCapacity;
+import io.ashlar.ops.volume.VolumeCreation;
+import io.ashlar.ops.volume.VolumeDeletion;
+import io.ashlar.ops.volume.VolumeSettingsChange;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The Controller calls that create, clone, change and delete volumes. */
+public final class Volumes {
+
+    private final ClusterCalls cluster;
+
+    private final Zones zones;
+    private final Supplier<MasterKeys> keys;
+    private final OperationLocks locks;
+    private final Claims claims;
+    private final Sharing sharing;
+
+    public Volumes(
+            ClusterCalls cluster,
+            Zones zones,
+            Supplier<MasterKeys> keys,
+            OperationLocks locks,
+            Claims claims,
+            Sharing sharing) {
+        this.sharing = sharing;
+        this.claims = claims;
+        this.zones = zones;
+        this.cluster = cluster;
+
+        this.keys = keys;
+        this.locks = locks;
+    }
+
+    public void addTo(Methods methods) {
+        methods.add(CreateVolumeRequest.parser(), this::create);
+        methods.addAction(DeleteVolumeRequest.parser(), this::delete);
+        methods.add(ControllerExpandVolumeRequest.parser(), this::grow);
+        methods.addAction(ControllerModifyVolumeRequest.parser(), this::modify);
+        methods.add(ValidateVolumeCapabilitiesRequest.parser(), this::validate);
+        methods.add(GetCapacityRequest.parser(), this::capacity);
+    }
+
+    // ---- creating ----
+
+    private CreateVolumeResponse create(CreateVolumeRequest wanted) {
+        String name = Names.of(Requests.required(wanted.getName(), "name"));
+        List<VolumeCapability> uses = Requests.required(wanted.getVolumeCapabilitiesList());
+        uses.forEach(sharing::check);
+        VolumePolicy policy =
+                StorageClass.policy(wanted.getParametersMap(), wanted.getModifiableParametersMap());
+        List<Topology> usedFrom =
+                zones.ofVolume(wanted.getAccessibilityRequirements().getRequisiteList());
+        return locks.run(
+                name,
+                () -> {
+                    Claims.Prepared prepared = claims.prepare(name, wanted, policy);
+                    // An interrupted call may have left its snapshot, which has outdated content.
+                    deleteSourceSnapshot(name, wanted.getVolumeContentSource());
+                    Optional<VolumeView> found = find(name);
+                    prepared.restoredFrom()
+                            .ifPresent(backup ->
+                                    Restores.requireRestored(
+                                            found.map(VolumeView::volume), backup));
+                    VolumeView made =
+                            found.map(existing -> compatible(existing, wanted, policy))
+                                    .orElseGet(() -> makeOnce(name, wanted, uses, policy));
+                    complete(name, wanted);
+                    prepared.completion().run();
+                    Volume.Builder volume =
+                            Volume.newBuilder()
+                                    .setCapacityBytes(made.volume().sizeBytes())
+                                    .setVolumeId(name)
+                                    .putAllVolumeContext(
+                                            StorageClass.volumeContext(wanted.getParametersMap()))
+                                    .addAllAccessibleTopology(usedFrom);
+                    if (wanted.hasVolumeContentSource()) {
+                        volume.setContentSource(wanted.getVolumeContentSource());
+                    }
+                    return CreateVolumeResponse.newBuilder().setVolume(volume).build();
+                });
+    }
+
+    private static VolumeSettings settings(CreateVolumeRequest wanted) {
+        return StorageClass.settings(
+                wanted.getParametersMap(), wanted.getModifiableParametersMap());
+    }
+
+    /** Sets what a restore, or an interrupted call of an earlier version, has left out. */
+    private void complete(String name, CreateVolumeRequest wanted) {
+        VolumeSettings rest =
+                settings(wanted).only(setting -> setting.storage() != VolumeSetting.Storage.POLICY);
+        if (!rest.isEmpty()) {
+            change(name, rest);
+        }
+    }
+
+    private void change(String name, VolumeSettings settings) {
+        new VolumeSettingsChange(cluster, name).run(settings);
+    }
+
+    private VolumeView makeOnce(
+            String name,
+            CreateVolumeRequest wanted,
+            List<VolumeCapability> uses,
+            VolumePolicy policy) {
+        try {
+            return make(name, wanted, uses, policy);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.ALREADY_EXISTS) {
+                throw e;
+            }
+            // The request of an interrupted call may have been applied just now.
+            return compatible(find(name).orElseThrow(() -> e), wanted, policy);
+        }
+    }
+
+    private Optional<VolumeView> find(String name) {
+        return cluster.findView(new Query.ShowVolume(name));
+    }
+
+    private VolumeView view(String name) {
+        return cluster.ask(new Query.ShowVolume(name), Answer.Volume.class).view();
+    }
+
+    private VolumeView compatible(
+            VolumeView existing, CreateVolumeRequest wanted, VolumePolicy policy) {
+        long size = existing.volume().sizeBytes();
+        VolumePolicy kept = existing.volume().policy().withMinCopiesDeferred(false);
+        if (!Sizes.fit(wanted.getCapacityRange(), size)
+                || !kept.equals(policy.withKey(kept.key()))
+                || (StorageClass.encrypted(wanted.getParametersMap()) && kept.key().isEmpty())) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "volume '%s' exists with %s and %d mirrors%s"
+                            .formatted(
+                                    existing.volume().name(),
+                                    new ByteSize(size),
+                                    kept.mirrors(),
+                                    kept.key().isPresent() ? ", encrypted" : ""));
+        }
+        Optional<String> source = ContentSource.of(cluster, existing.volume());
+        if (!source.equals(ContentSource.of(wanted))) {
+            throw new CallFailure(
+                    Status.ALREADY_EXISTS,
+                    "volume '%s' exists with %s"
+                            .formatted(
+                                    existing.volume().name(),
+                                    source.map(id -> "the content source '" + id + "'")
+                                            .orElse("no content source")));
+        }
+        return existing;
+    }
+
+    private VolumeView make(
+            String name,
+            CreateVolumeRequest wanted,
+            List<VolumeCapability> uses,
+            VolumePolicy policy) {
+        boolean encrypted = StorageClass.encrypted(wanted.getParametersMap());
+        CapacityRange range = wanted.getCapacityRange();
+        Optional<String> source = ContentSource.of(wanted);
+        if (source.isEmpty()) {
+            long size = Sizes.of(range, Sizes.least(uses));
+            return new VolumeCreation(cluster, settings(wanted), Map.of())
+                    .create(
+                            name,
+                            size,
+                            0,
+                            encrypted ? policy.withKey(Optional.of(newKey(keys))) : policy);
+        }
+        if (wanted.getVolumeContentSource().hasSnapshot()) {
+            return copy(name, Names.snapshot(source.get()), range, policy, wanted);
+        }
+        SnapshotName temporary = new SnapshotName(source.get(), Names.ofSource(name));
+        try {
+            cluster.take(temporary);
+        } catch (StorageException e) {
+            // Only the delayed request of an interrupted call can have taken the name. A retry
+            // deletes its snapshot.
+            throw e.code() == ErrorCode.ALREADY_EXISTS
+                    ? new StorageException(
+                            ErrorCode.CONFLICT,
+                            "an earlier call for '" + name + "' was still in progress; try again",
+                            e)
+                    : e;
+        }
+        try {
+            return copy(name, temporary, range, policy, wanted);
+        } finally {
+            cluster.delete(temporary);
+        }
+    }
+
+    /**
+     * Reads the master keys for each new key, so that a repaired or rotated file needs no restart.
+     */
+    public static WrappedKey newKey(Supplier<MasterKeys> keys) {
+        try {
+            return keys.get().wrap(VolumeKey.random());
+        } catch (StorageException e) {
+            throw new StorageException(
+                    ErrorCode.LOCKED, "cannot create an encrypted volume: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Deletes the temporary snapshot of a clone's source volume, if there is one. Its blocks are
+     * kept, and shared, while the clone needs them.
+     */
+    private void deleteSourceSnapshot(String made, VolumeContentSource source) {
+        if (source.hasVolume()) {
+            cluster.delete(
+                    new SnapshotName(source.getVolume().getVolumeId(), Names.ofSource(made)));
+        }
+    }
+
+    private VolumeView copy(
+            String name,
+            SnapshotName from,
+            CapacityRange range,
+            VolumePolicy policy,
+            CreateVolumeRequest wanted) {
+        SnapshotRow row = NamedSnapshot.taken(cluster, from).row();
+        long size =
+                range.getRequiredBytes() == 0 ? row.sizeBytes() : Sizes.of(range, row.sizeBytes());
+        if (!Sizes.fit(range, size)) {
+            throw new CallFailure(
+                    Status.OUT_OF_RANGE,
+                    "'%s' has a size of %s; a clone cannot be smaller"
+                            .formatted(from, new ByteSize(row.sizeBytes())));
+        }
+        if (StorageClass.encrypted(wanted.getParametersMap())
+                && cluster.volumeOrRetained(from.volume()).volume().policy().key().isEmpty()) {
+            throw Requests.invalid(
+                    "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
+        }
+        Map<String, String> labels = Map.of(ContentSource.LABEL, ContentSource.id(name, from));
+        return new VolumeCreation(cluster, settings(wanted), labels)
+                .createClone(from, name, size, policy);
+    }
+
+    // ---- deleting, changing and capacity ----
+
+    private void delete(DeleteVolumeRequest which) {
+        String name = Requests.required(which.getVolumeId(), "volume_id");
+        locks.run(
+                name,
+                () -> {
+                    find(name).ifPresent(view -> checkNotProtected(view.volume()));
+                    sharing.remove(name);
+                    claims.cancelRestore(name);
+                    temporarySnapshots(name).forEach(each -> cluster.delete(each.name()));
+                    try {
+                        claims.delete(name);
+                    } catch (StorageException e) {
+                        // It was protected meanwhile.
+                        if (e.code() == ErrorCode.CONFLICT) {
+                            throw new CallFailure(
+                                    Status.FAILED_PRECONDITION, String.valueOf(e.getMessage()));
+                        } else if (e.code() != ErrorCode.NOT_FOUND) {
+                            throw e;
+                        }
+                    }
+                });
+    }
+
+    /** The leader would refuse only the last step, after snapshots were deleted. */
+    private void checkNotProtected(VolumeRow volume) {
+        if (VolumeDeletion.isProtected(cluster, volume.id())) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    Rejections.ofProtectedVolume(volume.name()).message());
+        }
+    }
+
+    /**
+     * Finds the temporary snapshots that interrupted calls left, and that no caller would delete:
+     * those of a volume or, if the volume was never created, that of its source.
+     */
+    private List<NamedSnapshot> temporarySnapshots(String volume) {
+        Stream<NamedSnapshot> own =
+                NamedSnapshot.ofVolume(cluster, volume).stream()
+                        .filter(each -> Names.isOfSource(each.row().name()));
+        return find(volume).isPresent()
+                ? own.toList()
+                : Stream.concat(own, NamedSnapshot.named(cluster, Names.ofSource(volume)).stream())
+                        .toList();
+    }
+
+    /** Returns when the volume's coordinator uses the new policy. Mirrors are copied afterwards. */
+    private void modify(ControllerModifyVolumeRequest wanted) {
+        String name = Requests.required(wanted.getVolumeId(), "volume_id");
+        locks.run(
+                name,
+                () -> {
+                    VolumePolicy _ =
+                            StorageClass.modified(
+                                    view(name).volume().policy(),
+                                    wanted.getModifiableParametersMap());
+                    change(
+                            name,
+                            StorageClass.settings(Map.of(), wanted.getModifiableParametersMap()));
+                });
+    }
+
+    private ControllerExpandVolumeResponse grow(ControllerExpandVolumeRequest wanted) {
+        String name = Names.volumeOf(Requests.required(wanted.getVolumeId(), "volume_id"));
+        if (!wanted.hasCapacityRange()) {
+            throw Requests.invalid("'capacity_range' is missing");
+        }
+        CapacityRange range = wanted.getCapacityRange();
+        boolean shared =
+                wanted.hasVolumeCapability()
+                        && Sharing.isNeeded(Requests.required(wanted.getVolumeCapability()));
+        return locks.run(
+                name,
+                () -> {
+                    long has = view(name).volume().sizeBytes();
+                    long size = range.getRequiredBytes() <= has ? has : Sizes.of(range, has);
+                    if (!Sizes.fit(range, size)) {
+                        throw new CallFailure(
+                                Status.OUT_OF_RANGE,
+                                "volume '%s' has a size of %s and cannot shrink"
+                                        .formatted(name, new ByteSize(has)));
+                    }
+                    cluster.grow(name, size); // even if unchanged: nodes may not know the size yet
+                    if (shared) {
+                        sharing.grow(name, size);
+                    }
+                    // Also for raw block volumes: a loop device does not follow its file or disk.
+                    return ControllerExpandVolumeResponse.newBuilder()
+                            .setCapacityBytes(size)
+                            .setNodeExpansionRequired(!shared)
+                            .build();
+                });
+    }
+
+    private ValidateVolumeCapabilitiesResponse validate(ValidateVolumeCapabilitiesRequest request) {
+        String name = Requests.required(request.getVolumeId(), "volume_id");
+        if (request.getVolumeCapabilitiesList().isEmpty()) {
+            throw Requests.invalid("'volume_capabilities' is missing");
+        }
+        VolumePolicy policy = view(name).volume().policy();
+        Optional<String> problem =
+                request.getVolumeCapabilitiesList().stream()
+                        .flatMap(use ->
+                                Requests.problem(use).or(() -> sharing.problem(use)).stream())
+                        .findFirst()
+                        .or(() -> problem(policy, request.getModifiableParametersMap()));
+        var response = ValidateVolumeCapabilitiesResponse.newBuilder();
+        if (problem.isPresent()) {
+            return response.setMessage(problem.get()).build();
+        }
+        response.getConfirmedBuilder()
+                .putAllVolumeContext(request.getVolumeContextMap())
+                .addAllVolumeCapabilities(request.getVolumeCapabilitiesList())
+                .putAllParameters(request.getParametersMap())
+                .putAllModifiableParameters(request.getModifiableParametersMap());
+        return response.build();
+    }
+
+    /** Why a volume cannot take these mutable parameters; empty if it can. */
+    private static Optional<String> problem(VolumePolicy policy, Map<String, String> mutable) {
+        try {
+            StorageClass.modified(policy, mutable);
+            return Optional.empty();
+        } catch (CallFailure e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private GetCapacityResponse capacity(GetCapacityRequest request) {
+        VolumePolicy policy = StorageClass.policy(request.getParametersMap(), Map.of());
+        FreeCapacity free =
+                !request.hasAccessibleTopology() || zones.serves(request.getAccessibleTopology())
+                        ? FreeCapacity.of(
+                                cluster.ask(new Query.ListServers(true), Answer.Servers.class),
+                                policy)
+                        : FreeCapacity.NONE;
+        return GetCapacityResponse.newBuilder()
+                .setAvailableCapacity(free.availableBytes())
+                .setMaximumVolumeSize(Int64Value.of(free.largestBytes()))
+                .build();
+    }
+}

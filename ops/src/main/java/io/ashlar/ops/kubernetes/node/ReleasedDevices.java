@@ -1,0 +1,48 @@
+package io.ashlar.ops.kubernetes.node;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Records the device of each volume that was detached while it stayed mounted, for this process and
+ * its successors. Each record is a symbolic link {@code .VOLUME.released}.
+ */
+record ReleasedDevices(Path directory) {
+
+    private Path link(String volume) {
+        return directory.resolve("." + volume.replace('/', '%') + ".released");
+    }
+
+    void add(String volume, Path device) {
+        remove(volume);
+        try {
+            Files.createDirectories(directory);
+            Files.createSymbolicLink(link(volume), device);
+        } catch (IOException e) {
+            throw FileSystems.failure(link(volume), e);
+        }
+    }
+
+    Optional<Path> find(String volume) {
+        Path link = link(volume);
+        try {
+            return Files.isSymbolicLink(link)
+                    ? Optional.of(Files.readSymbolicLink(link))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw FileSystems.failure(link, e);
+        }
+    }
+
+    void remove(String volume) {
+        try {
+            if (Files.isSymbolicLink(link(volume))) {
+                Files.delete(link(volume));
+            }
+        } catch (IOException e) {
+            throw FileSystems.failure(link(volume), e);
+        }
+    }
+}

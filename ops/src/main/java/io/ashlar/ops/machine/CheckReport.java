@@ -1,0 +1,44 @@
+package io.ashlar.ops.machine;
+
+import io.ashlar.ops.report.Report;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The result of checking that the mapping tables are consistent and match the devices.
+ *
+ * @param volumes the number of volumes in the tables
+ * @param devicesCompared the number of devices that were compared with the tables; a device is
+ *     compared only if its description (from {@code ashlar device describe}) was given
+ * @param mirrorsCompared the number of mirrors compared
+ * @param findings the mismatches
+ */
+public record CheckReport(
+        int volumes, int devicesCompared, int devices, int mirrorsCompared, List<Finding> findings)
+        implements Report {
+
+    /**
+     * One mismatch.
+     *
+     * @param volume the volume's name, or the path of a device
+     */
+    public record Finding(String volume, String text) {}
+
+    @Override
+    public String text() {
+        String found =
+                findings.stream()
+                        .map(finding -> "%s: %s%n".formatted(finding.volume(), finding.text()))
+                        .collect(Collectors.joining());
+        return "%sThe mapping tables of %d volumes are consistent. %d of %d devices compared, %d mirrors: %s."
+                .formatted(
+                        found,
+                        volumes,
+                        devicesCompared,
+                        devices,
+                        mirrorsCompared,
+                        findings.isEmpty()
+                                ? "no mismatches"
+                                : "%d findings".formatted(findings.size()));
+    }
+}

@@ -1,0 +1,25 @@
+package io.ashlar.ops.machine;
+
+import io.ashlar.ops.report.Report;
+
+/**
+ * The output of {@code ashlar mirror move}.
+ *
+ * @param mirrors the number of mirrors
+ * @param finished whether they have moved; otherwise they are moving
+ */
+public record MoveReport(String volume, String from, String to, int mirrors, boolean finished)
+        implements Report {
+
+    @Override
+    public String text() {
+        return "%s %d mirror%s of %s from %s to %s"
+                .formatted(
+                        finished ? "moved" : "moving",
+                        mirrors,
+                        mirrors == 1 ? "" : "s",
+                        volume,
+                        from,
+                        to);
+    }
+}

@@ -1,0 +1,134 @@
+package io.ashlar.ops.machine.setup;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.file.DurableFile;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.dataplane.server.ServerIdentity;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.raft.ListedPeers;
+import io.ashlar.metadata.raft.Membership;
+import io.ashlar.metadata.raft.PeerAddress;
+import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.cluster.ClusterAccess;
+import io.ashlar.ops.cluster.Wait;
+import io.ashlar.ops.machine.LastCopies;
+import io.ashlar.ops.machine.MirrorMoves;
+import io.ashlar.ops.report.Warning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Takes over the peer and the server of a dead machine. The server keeps its identity, so its old
+ * devices stay in the tables, as failed ones, until their mirrors are rebuilt.
+ */
+final class Replacement {
+
+    private final Installation machine;
+    private final MachinePlan plan;
+    private final ClusterAccess cluster;
+
+    /**
+     * Exists until the old devices are removed. A device that fails after that is not this
+     * command's to remove.
+     */
+    private final Path unfinished;
+
+    Replacement(Installation machine, MachinePlan plan, ClusterAccess cluster) {
+        this.machine = machine;
+        this.plan = plan;
+        this.cluster = cluster;
+        this.unfinished = machine.data.resolve("replacing");
+    }
+
+    /**
+     * Runs before the server's first start. The identity is written last, and marks this step as
+     * done.
+     */
+    void takeOver() throws IOException {
+        removeOldPeer();
+        for (ServerRow old : servers().servers()) {
+            if (old.id().equals(plan.server())) {
+                cluster.submit(new Command.DrainServer(old.id(), false), Answer.Done.class);
+                cluster.submit(new Command.ExitMaintenance(old.id()), Answer.class);
+                ClusterId id = cluster.clusterId();
+                machine.account.run(() -> {
+                    DurableFile.replace(unfinished, "");
+                    ServerIdentity.adopt(machine.server(), old, id);
+                });
+            }
+        }
+    }
+
+    /** At an unchanged address, the new peer removes the old membership itself. */
+    private void removeOldPeer() {
+        GroupPeers group = GroupPeers.read(cluster);
+        List<HostPort> orphans = new ArrayList<>(group.named(plan.name()));
+        orphans.addAll(PortProbe.blocked(group.unnamed()));
+        orphans.removeAll(
+                ListedPeers.read(cluster.tls()).candidates().stream()
+                        .map(PeerAddress::address)
+                        .toList());
+        for (HostPort peer : orphans) {
+            var _ = new Membership(group.addresses(), cluster.tls()).remove(peer, false);
+        }
+    }
+
+    /**
+     * Rebuilds the old devices' mirrors without the usual delay, and then removes these devices.
+     */
+    Optional<Warning> rebuild(Wait wait, Consumer<String> progress) throws IOException {
+        if (!Files.exists(unfinished)) {
+            return Optional.empty();
+        }
+        List<DeviceId> old =
+                servers().devices().stream()
+                        .filter(row ->
+                                row.server().equals(plan.server())
+                                        && row.state() == DeviceState.FAILED)
+                        .map(DeviceRow::id)
+                        .toList();
+        for (DeviceId device : old) {
+            Answers.submitWhenReady(
+                    cluster,
+                    new Command.DrainDevice(plan.server(), device, true),
+                    Answer.Done.class);
+        }
+        List<String> lost = LastCopies.find(cluster, plan.server(), Set.of());
+        if (!lost.isEmpty()) {
+            return warning(
+                    "the volumes %s have no current copy: see 'ashlar explain', and repeat this command when they are recovered or purged"
+                            .formatted(String.join(", ", lost)));
+        }
+        if (!wait.enabled() && !old.isEmpty()) {
+            return warning(
+                    "the mirrors are being rebuilt: repeat this command without --no-wait to remove the old devices");
+        }
+        progress.accept("rebuilding the mirrors; this continues if the command is interrupted");
+        for (DeviceId device : old) {
+            new MirrorMoves(cluster).awaitDrained(device, wait);
+            cluster.submit(new Command.RemoveDevice(plan.server(), device), Answer.Done.class);
+        }
+        machine.account.run(() -> Files.delete(unfinished));
+        return Optional.empty();
+    }
+
+    private Optional<Warning> warning(String message) {
+        return Optional.of(new Warning("replacement", plan.name(), message));
+    }
+
+    private Answer.Servers servers() {
+        return cluster.ask(new Query.ListServers(), Answer.Servers.class);
+    }
+}

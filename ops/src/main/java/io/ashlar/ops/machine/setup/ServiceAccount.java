@@ -1,0 +1,95 @@
+package io.ashlar.ops.machine.setup;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.tool.Tool;
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandleProxies;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.function.IntUnaryOperator;
+
+/**
+ * The daemons' user, for a process that runs as root. That user can put links into its own
+ * directories, so root never writes there with its own rights.
+ */
+record ServiceAccount(int uid, int gid) implements Account {
+
+    static ServiceAccount named(String user) {
+        Tool.Ended entry = new Tool("getent", "libc-bin").end("passwd", user);
+        if (entry.code() != 0) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "the user %s does not exist: install the package, or add --dir DIR"
+                            .formatted(user));
+        }
+        String[] fields = entry.output().split(":", -1);
+        return new ServiceAccount(Integer.parseInt(fields[2]), Integer.parseInt(fields[3]));
+    }
+
+    @Override
+    public void run(FileWork work) throws IOException {
+        try {
+            set("setfsgid", gid);
+            set("setfsuid", uid);
+            work.run();
+        } finally {
+            set("setfsuid", 0);
+            set("setfsgid", 0);
+        }
+    }
+
+    /**
+     * These calls affect one thread. They return the previous id, so only a second call shows a
+     * failure.
+     */
+    @SuppressWarnings("restricted") // the JDK has no API for these calls
+    private static void set(String function, int id) throws IOException {
+        Linker linker = Linker.nativeLinker();
+        IntUnaryOperator call =
+                MethodHandleProxies.asInterfaceInstance(
+                        IntUnaryOperator.class,
+                        linker.downcallHandle(
+                                linker.defaultLookup().findOrThrow(function),
+                                FunctionDescriptor.of(JAVA_INT, JAVA_INT)));
+        int _ = call.applyAsInt(id);
+        if (call.applyAsInt(id) != id) {
+            throw new IOException("%s(%d) is not permitted".formatted(function, id));
+        }
+    }
+
+    /** Root stops at the first directory whose entries another user controls. */
+    @Override
+    public void own(Path directory) throws IOException {
+        Path at = directory.resolve("/");
+        for (Path name : directory) {
+            at = at.resolve(name);
+            if (!Files.exists(at, NOFOLLOW_LINKS)) {
+                Files.createDirectory(at);
+                Files.setPosixFilePermissions(at, PosixFilePermissions.fromString("rwxr-xr-x"));
+            }
+            if (!isControlledByRoot(at)) {
+                run(() -> Account.create(directory));
+                return;
+            }
+        }
+        Files.setPosixFilePermissions(at, PosixFilePermissions.fromString("rwxr-x---"));
+        Files.setAttribute(at, "unix:gid", gid);
+        Files.setAttribute(at, "unix:uid", uid);
+    }
+
+    /** In a sticky directory, others can add entries, but cannot replace those of root. */
+    private static boolean isControlledByRoot(Path path) throws IOException {
+        int mode = (Integer) Files.getAttribute(path, "unix:mode");
+        boolean sticky = (mode & 01000) != 0;
+        return Files.getAttribute(path, "unix:uid", NOFOLLOW_LINKS).equals(0)
+                && Files.getAttribute(path, "unix:uid").equals(0)
+                && (sticky || (mode & 022) == 0);
+    }
+}

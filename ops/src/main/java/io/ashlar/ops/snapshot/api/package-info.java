@@ -1,0 +1,5 @@
+/** The API's routes for snapshots. */
+@NullMarked
+package io.ashlar.ops.snapshot.api;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The actions that take, hold, read, compare and delete snapshots, and their reports. */
+@NullMarked
+package io.ashlar.ops.snapshot;
+
+import org.jspecify.annotations.NullMarked;

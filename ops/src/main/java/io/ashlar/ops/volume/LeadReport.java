@@ -1,0 +1,31 @@
+package io.ashlar.ops.volume;
+
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.Warning;
+import java.util.List;
+
+/**
+ * The result of transferring the leadership of the metadata group.
+ *
+ * @param leader the address of the leader
+ * @param seconds the longest query latency during the transfer; 0 if the peer was already the
+ *     leader
+ * @param problems warnings about reduced fault tolerance
+ */
+public record LeadReport(String leader, double seconds, List<Warning> problems) implements Report {
+
+    /** Creates the report with the problems that the metadata group reported. */
+    public static LeadReport of(String leader, double seconds, List<Problem> problems) {
+        return new LeadReport(leader, seconds, Warning.of(problems));
+    }
+
+    @Override
+    public String text() {
+        return (seconds == 0
+                        ? leader + " is already the leader"
+                        : "%s is the leader; queries waited at most %.2f s"
+                                .formatted(leader, seconds))
+                + Warning.text(problems);
+    }
+}

@@ -1,0 +1,60 @@
+package io.ashlar.ops.volume;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.MissingData;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.cluster.Answers;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** Records a volume's {@link MissingData}, before any client can read its zeros. Thread-safe. */
+public final class MissingDataLabel {
+    private final MetadataClient cluster;
+    private final VolumeId id;
+
+    public MissingDataLabel(MetadataClient cluster, VolumeId id) {
+        this.cluster = cluster;
+        this.id = id;
+    }
+
+    public void add(List<MissingData.Range> ranges) {
+        if (!ranges.isEmpty()) {
+            change(value -> MissingData.adding(value, ranges));
+        }
+    }
+
+    /** Records all that is missing after the volume's whole content was replaced. */
+    void replace(List<MissingData.Range> ranges) {
+        change(_ -> MissingData.adding("", ranges));
+    }
+
+    private synchronized void change(UnaryOperator<String> change) {
+        var _ =
+                Answers.retryWhileUnavailable(() -> {
+                    VolumeRow volume =
+                            cluster.ask(new Query.ReadVolume(id), Answer.Volume.class)
+                                    .view()
+                                    .volume();
+                    String before = volume.labels().getOrDefault(MissingData.LABEL, "");
+                    String after = change.apply(before);
+                    if (!after.equals(before)) {
+                        cluster.submit(
+                                after.isEmpty()
+                                        ? new Command.SetLabels(
+                                                volume.name(), Map.of(), Set.of(MissingData.LABEL))
+                                        : new Command.SetLabels(
+                                                volume.name(),
+                                                Map.of(MissingData.LABEL, after),
+                                                Set.of()),
+                                Answer.Volume.class);
+                    }
+                    return after;
+                });
+    }
+}

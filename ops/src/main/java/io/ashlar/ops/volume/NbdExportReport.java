@@ -1,0 +1,23 @@
+package io.ashlar.ops.volume;
+
+import io.ashlar.ops.report.Report;
+import java.util.List;
+
+/**
+ * How an NBD client attaches a volume that is published to it.
+ *
+ * @param name the volume's name
+ * @param export the export name that the client must use
+ * @param uris an NBD URI for each live server, best first
+ */
+public record NbdExportReport(
+        String name, String node, boolean readOnly, String export, List<String> uris)
+        implements Report {
+
+    @Override
+    public String text() {
+        return "published %s to %s%s\n\nIts export name is %s. Attach at any of\n%s"
+                .formatted(
+                        name, node, readOnly ? ", read-only" : "", export, String.join("\n", uris));
+    }
+}

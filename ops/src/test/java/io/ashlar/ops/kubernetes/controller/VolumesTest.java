@@ -1,0 +1,212 @@
+package io.ashlar.ops.kubernetes.controller;
+
+import static io.ashlar.ops.kubernetes.CsiRequests.BLOCK;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import csi.v1.Csi.CapacityRange;
+import csi.v1.Csi.ControllerExpandVolumeRequest;
+import csi.v1.Csi.ControllerExpandVolumeResponse;
+import csi.v1.Csi.CreateVolumeRequest;
+import csi.v1.Csi.VolumeContentSource;
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.value.Copy;
+import io.ashlar.grpc.CallFailure;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.kubernetes.CsiRequests;
+import io.ashlar.ops.kubernetes.claim.Claims;
+import io.ashlar.ops.kubernetes.claim.EarlierBackups;
+import io.ashlar.ops.kubernetes.claim.Restores;
+import io.ashlar.ops.kubernetes.service.ClusterCalls;
+import io.ashlar.ops.kubernetes.service.Methods;
+import io.ashlar.ops.kubernetes.service.OperationLocks;
+import io.ashlar.ops.kubernetes.service.Sharing;
+import io.ashlar.ops.kubernetes.service.Zones;
+import io.ashlar.ops.testing.MemoryCluster;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Creates and grows volumes, with an in-memory metadata group. */
+class VolumesTest {
+
+    /** The empty string stands for no source. */
+    private static final List<String> SOURCES =
+            List.of("", "data", "log", "data@monday", "data@tuesday", "log@monday");
+
+    private final FakeCluster cluster = new FakeCluster();
+    private final Methods methods = new Methods();
+
+    VolumesTest() {
+        Restores restores =
+                new Restores(cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ZERO);
+        Claims claims =
+                new Claims(
+                        cluster,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Set.of(),
+                        restores,
+                        new EarlierBackups(cluster, Duration.ZERO));
+        new Volumes(
+                        cluster,
+                        new Zones(cluster, false),
+                        () -> MasterKeys.NONE,
+                        new OperationLocks(),
+                        claims,
+                        Sharing.NONE)
+                .addTo(methods);
+        SOURCES.stream().flatMap(id -> SnapshotName.of(id).stream()).forEach(cluster::take);
+    }
+
+    /** The clones of early releases have no label that names their source. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepeatedCreationSucceedsOnlyWithTheSameSource(boolean labelsAreStored) {
+        cluster.labelsAreStored = labelsAreStored;
+        for (String source : SOURCES) {
+            String name = "claim-" + SOURCES.indexOf(source);
+            create(name, source);
+            assertAcceptsOnly(name, source);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "data@monday"})
+    void aFlattenedCloneKeepsItsSource(String source) {
+        create("claim", source);
+        VolumeRow clone = cluster.lease("claim");
+        cluster.submit(
+                new Command.OriginCopied(clone.id(), clone.lease().epoch()), Answer.Done.class);
+        assertEquals(Optional.empty(), cluster.row("claim").origin());
+
+        assertAcceptsOnly("claim", source);
+    }
+
+    @Test
+    void aRawBlockVolumeIsAlsoExpandedOnItsNode() {
+        ControllerExpandVolumeRequest request =
+                ControllerExpandVolumeRequest.newBuilder()
+                        .setVolumeId("data")
+                        .setCapacityRange(
+                                CapacityRange.newBuilder().setRequiredBytes(2L << 30).build())
+                        .setVolumeCapability(BLOCK)
+                        .build();
+        byte[] response =
+                methods.call("csi.v1.Controller/ControllerExpandVolume", request.toByteArray());
+        assertEquals(
+                ControllerExpandVolumeResponse.newBuilder()
+                        .setCapacityBytes(2L << 30)
+                        .setNodeExpansionRequired(true)
+                        .build(),
+                CsiRequests.parse(ControllerExpandVolumeResponse.parser(), response));
+    }
+
+    @Test
+    void aNodeWithDotsHasTheZoneOfTheServerWithHyphens() {
+        Zones zones = new Zones(cluster, true);
+        Map.of("server-1", "zone", "server.1", "zone", "server.2", "none")
+                .forEach((node, zone) ->
+                        assertEquals(
+                                Map.of("topology.csi.ashlar.io/zone", zone),
+                                zones.ofNode(node, Optional.empty())
+                                        .orElseThrow()
+                                        .getSegmentsMap()));
+    }
+
+    private void assertAcceptsOnly(String name, String source) {
+        for (String other : SOURCES) {
+            if (!other.equals(source)) {
+                CallFailure refusal = assertThrows(CallFailure.class, () -> create(name, other));
+                String message = String.valueOf(refusal.getMessage());
+                assertEquals(Status.ALREADY_EXISTS, refusal.status(), message);
+                assertTrue(
+                        message.endsWith(source.isEmpty() ? "no content source" : source + "'"),
+                        message);
+            }
+        }
+        create(name, source);
+    }
+
+    private void create(String name, String id) {
+        VolumeContentSource source =
+                id.contains("@") ? CsiRequests.ofSnapshot(id) : CsiRequests.ofVolume(id);
+        Optional<VolumeContentSource> content =
+                id.isEmpty() ? Optional.empty() : Optional.of(source);
+        CreateVolumeRequest request =
+                CsiRequests.create(name, 1 << 30, Map.of("mirrors", "1"), content);
+        methods.call("csi.v1.Controller/CreateVolume", request.toByteArray());
+    }
+
+    /** Plays the coordinators of a {@link MemoryCluster}. */
+    private static final class FakeCluster implements ClusterCalls {
+
+        private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
+        private boolean labelsAreStored = true;
+
+        VolumeRow row(String volume) {
+            return this.volume(volume).volume();
+        }
+
+        VolumeRow lease(String volume) {
+            if (row(volume).lease().holder().isEmpty()) {
+                Holder holder = catalog.process(1);
+                submit(new Command.AcquireLease(row(volume).id(), holder, false), Answer.class);
+            }
+            return row(volume);
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            return catalog.ask(query);
+        }
+
+        @Override
+        public Answer submit(Command command) {
+            if (!labelsAreStored && command instanceof Command.CloneSnapshot clone) {
+                return catalog.submit(
+                        Copy.of(Command.CloneSnapshot.class, clone)
+                                .with(Command.CloneSnapshot::labels, Map.of())
+                                .build());
+            }
+            return catalog.submit(command);
+        }
+
+        @Override
+        public void take(SnapshotName name) {
+            catalog.takeSnapshot(name.volume(), name.snapshot());
+        }
+
+        @Override
+        public void grow(String volume, long bytes) {}
+
+        @Override
+        public void delete(String volume) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void awaitServed(String volume, String export, String node) {}
+
+        @Override
+        public void awaitHeard(String volume) {}
+
+        @Override
+        public List<HostPort> servers(String volume) {
+            return List.of();
+        }
+    }
+}
