@@ -31,10 +31,70 @@ import java.util.stream.Stream;
         })
 class ArrowsTest {
 
-    /** The packages of ops in their order. Subpackages have the rank of the longest prefix that is listed. */
-    private static final List<String> LAYERS = List.of("json", "tool", "systemd", "work", "report", "cluster", "authority", "apiclient", "nvmeclient", "source", "attach", "backup.store", "tables", "snapshot", "volume", "backup", "replication", "machine", "health", "host", "runner", "daemon", "kubernetes", "load", "api.http", "api.route", "api.job", "apiclient.relay", "cli.config", "cli.session", "volume.image", "machine.setup", "health.support", "health.api", "backup.api", "volume.api", "snapshot.api", "replication.api", "machine.api", "host.api", "api.resource", "console", "api", "agent", "volume.cli", "backup.cli", "snapshot.cli", "replication.cli", "host.cli", "health.cli", "machine.cli", "kubernetes.cli", "cli");
+    /**
+     * The packages of ops in their order. Subpackages have the rank of the longest prefix that is
+     * listed.
+     */
+    private static final List<String> LAYERS =
+            List.of(
+                    "json",
+                    "tool",
+                    "systemd",
+                    "work",
+                    "report",
+                    "cluster",
+                    "authority",
+                    "apiclient",
+                    "nvmeclient",
+                    "source",
+                    "attach",
+                    "backup.store",
+                    "tables",
+                    "snapshot",
+                    "volume",
+                    "backup",
+                    "replication",
+                    "machine",
+                    "health",
+                    "host",
+                    "runner",
+                    "daemon",
+                    "kubernetes",
+                    "load",
+                    "api.http",
+                    "api.route",
+                    "api.job",
+                    "apiclient.relay",
+                    "cli.config",
+                    "cli.session",
+                    "volume.image",
+                    "machine.setup",
+                    "health.support",
+                    "health.api",
+                    "backup.api",
+                    "volume.api",
+                    "snapshot.api",
+                    "replication.api",
+                    "machine.api",
+                    "host.api",
+                    "api.resource",
+                    "console",
+                    "api",
+                    "agent",
+                    "volume.cli",
+                    "backup.cli",
+                    "snapshot.cli",
+                    "replication.cli",
+                    "host.cli",
+                    "health.cli",
+                    "machine.cli",
+                    "kubernetes.cli",
+                    "cli");
 
-    private static final String[] SUBJECTS = Stream.of("snapshot", "volume", "backup", "machine", "health", "host").map(name -> "io.ashlar.ops." + name).toArray(String[]::new);
+    private static final String[] SUBJECTS =
+            Stream.of("snapshot", "volume", "backup", "machine", "health", "host")
+                    .map(name -> "io.ashlar.ops." + name)
+                    .toArray(String[]::new);
 
     /** The protobuf classes are slow to import. The rules still see each dependency on them. */
     static final class WithoutGeneratedCode implements ImportOption {
@@ -111,8 +171,19 @@ class ArrowsTest {
 
     @ArchTest
     static final ArchRule reportsNeedTheMetadataApiOnly =
-            noClasses().that().resideInAPackage("io.ashlar.ops..").and().implement(Report.class).should().dependOnClassesThat()
-                    .resideInAnyPackage("io.ashlar.metadata.raft..", "io.ashlar.metadata.store..", "io.ashlar.metadata.catalog..", "io.ashlar.metadata.table..", "io.ashlar.dataplane..");
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ashlar.ops..")
+                    .and()
+                    .implement(Report.class)
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            "io.ashlar.metadata.raft..",
+                            "io.ashlar.metadata.store..",
+                            "io.ashlar.metadata.catalog..",
+                            "io.ashlar.metadata.table..",
+                            "io.ashlar.dataplane..");
 
     @ArchTest
     static final ArchRule theInitiatorSharesNoCodeWithTheTarget =
@@ -121,8 +192,14 @@ class ArrowsTest {
 
     @ArchTest
     static void noArrowOfOpsPointsBack(JavaClasses classes) {
-        List<String> backwards = classes.stream().filter(each -> each.getPackageName().startsWith("io.ashlar.ops.")).flatMap(each -> each.getDirectDependenciesFromSelf().stream())
-            .filter(arrow -> rank(arrow.getTargetClass()) > rank(arrow.getOriginClass())).map(Dependency::getDescription).toList();
+        List<String> backwards =
+                classes.stream()
+                        .filter(each -> each.getPackageName().startsWith("io.ashlar.ops."))
+                        .flatMap(each -> each.getDirectDependenciesFromSelf().stream())
+                        .filter(arrow ->
+                                rank(arrow.getTargetClass()) > rank(arrow.getOriginClass()))
+                        .map(Dependency::getDescription)
+                        .toList();
         assertEquals(List.of(), backwards);
     }
 
@@ -131,22 +208,43 @@ class ArrowsTest {
         if (!name.startsWith("io.ashlar.ops.")) {
             return -1;
         }
-        return LAYERS.stream().filter(layer -> (name + ".").startsWith("io.ashlar.ops." + layer + ".")).max(Comparator.comparingInt(String::length)).map(LAYERS::indexOf)
-            .orElseThrow(() -> new AssertionError("add " + name + " to LAYERS"));
+        return LAYERS.stream()
+                .filter(layer -> (name + ".").startsWith("io.ashlar.ops." + layer + "."))
+                .max(Comparator.comparingInt(String::length))
+                .map(LAYERS::indexOf)
+                .orElseThrow(() -> new AssertionError("add " + name + " to LAYERS"));
     }
 
     @ArchTest
-    static final ArchRule actionsParseNoArguments = noDependenciesOf(SUBJECTS).resideInAPackage("picocli..");
+    static final ArchRule actionsParseNoArguments =
+            noDependenciesOf(SUBJECTS).resideInAPackage("picocli..");
 
     @ArchTest
     static final ArchRule actionsNeitherPrintNorFormat =
-            noClasses().that().resideInAnyPackage(SUBJECTS).and().doNotImplement(Report.class).and().haveNameNotMatching(".*Report(\\$.*)?").should().dependOnClassesThat()
-                    .haveNameMatching("java\\.io\\.(Console|PrintWriter|PrintStream)|.*\\.(Json|JsonPages|TextTable)");
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(SUBJECTS)
+                    .and()
+                    .doNotImplement(Report.class)
+                    .and()
+                    .haveNameNotMatching(".*Report(\\$.*)?")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(
+                            "java\\.io\\.(Console|PrintWriter|PrintStream)|.*\\.(Json|JsonPages|TextTable)");
 
     @ArchTest
     static final ArchRule onlyCommandsDependOnTheCommandLine =
-            noClasses().that().resideOutsideOfPackages("io.ashlar.ops..cli..", "io.ashlar.ops.volume.image", "io.ashlar.ops.machine.setup", "io.ashlar.ops.health.support")
-                    .should().dependOnClassesThat().resideInAPackage("io.ashlar.ops..cli..");
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages(
+                            "io.ashlar.ops..cli..",
+                            "io.ashlar.ops.volume.image",
+                            "io.ashlar.ops.machine.setup",
+                            "io.ashlar.ops.health.support")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ashlar.ops..cli..");
 
     @ArchTest
     static final ArchRule sessionKnowsNoConfigFiles =
@@ -160,7 +258,9 @@ class ArrowsTest {
     @ArchTest
     static final ArchRule theNodeServiceKnowsNoControllerOrClaims =
             noDependenciesOf("io.ashlar.ops.kubernetes.node")
-                    .resideInAnyPackage("io.ashlar.ops.kubernetes.controller", "io.ashlar.ops.kubernetes.claim");
+                    .resideInAnyPackage(
+                            "io.ashlar.ops.kubernetes.controller",
+                            "io.ashlar.ops.kubernetes.claim");
 
     private static ClassesThat<ClassesShouldConjunction> noDependenciesOf(String... packages) {
         return noClasses().that().resideInAnyPackage(packages).should().dependOnClassesThat();

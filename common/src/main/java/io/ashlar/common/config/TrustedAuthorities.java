@@ -1,16 +1,16 @@
 package io.ashlar.common.config;
 
-import javax.net.ssl.X509ExtendedTrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.KeyManager;
-import java.util.List;
-import java.security.cert.Certificate;
-import java.security.KeyStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /** Builds trust managers and TLS contexts. */

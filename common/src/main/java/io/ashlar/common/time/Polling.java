@@ -1,12 +1,12 @@
 package io.ashlar.common.time;
 
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.Set;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Paces a loop that waits for a change: the first polls come quickly, and later ones less often.

@@ -1,10 +1,10 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.common.value.Copy;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.metadata.model.DeviceClass;

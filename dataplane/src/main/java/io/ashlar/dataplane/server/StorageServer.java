@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
@@ -86,6 +85,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostKeyStatus;

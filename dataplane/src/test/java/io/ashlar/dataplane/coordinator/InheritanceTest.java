@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.dataplane.journal.BlockRuns;
 import static io.ashlar.dataplane.TestValues.blocks;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
 import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
@@ -13,6 +12,7 @@ import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.TestValues;
+import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;

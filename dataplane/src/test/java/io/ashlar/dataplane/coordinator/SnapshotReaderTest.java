@@ -1,8 +1,5 @@
 package io.ashlar.dataplane.coordinator;
 
-import io.ashlar.dataplane.journal.BlockRuns;
-import io.ashlar.metadata.model.LossHistory;
-import io.ashlar.metadata.model.FlushedPosition;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,6 +18,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.TestValues;
+import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
@@ -32,7 +30,9 @@ import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;

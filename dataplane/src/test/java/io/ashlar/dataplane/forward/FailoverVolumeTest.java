@@ -1,12 +1,12 @@
 package io.ashlar.dataplane.forward;
 
-import io.ashlar.dataplane.volume.Admission;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;

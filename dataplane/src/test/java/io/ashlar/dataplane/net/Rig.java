@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net;
 
-import io.ashlar.dataplane.net.wire.WireCodec;
 import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
@@ -12,6 +11,7 @@ import io.ashlar.dataplane.net.wire.FrameType;
 import io.ashlar.dataplane.net.wire.Frames;
 import io.ashlar.dataplane.net.wire.Hello;
 import io.ashlar.dataplane.net.wire.Identity;
+import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net;
 
-import io.ashlar.dataplane.net.wire.WireCodec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +13,7 @@ import io.ashlar.dataplane.net.wire.Frames;
 import io.ashlar.dataplane.net.wire.Hello;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.RandomMessages;
+import io.ashlar.dataplane.net.wire.WireCodec;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;

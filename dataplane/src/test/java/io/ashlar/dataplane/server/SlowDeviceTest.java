@@ -2,7 +2,6 @@ package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
-import io.ashlar.metadata.model.ProblemKind;
 import com.codahale.metrics.Counter;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.Await;
@@ -11,6 +10,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerLoad;
 import java.io.IOException;
 import java.nio.file.Path;

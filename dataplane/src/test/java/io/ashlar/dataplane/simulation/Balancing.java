@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.simulation;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -13,6 +12,7 @@ import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.periodic.Balancer;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MirrorMove;

@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.simulation;
 
-import java.util.Optional;
-import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.metadata.api.Answer;
@@ -10,7 +8,9 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.LossHistory;
 import java.util.List;
+import java.util.Optional;
 
 /** Planted bugs in the detection of restored and cloned machines. */
 final class RollbackBugs {

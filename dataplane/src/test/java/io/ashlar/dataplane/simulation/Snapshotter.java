@@ -1,11 +1,11 @@
 package io.ashlar.dataplane.simulation;
 
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.ArrayList;
 import java.util.HashMap;

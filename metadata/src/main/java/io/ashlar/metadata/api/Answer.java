@@ -1,6 +1,5 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
@@ -15,6 +14,7 @@ import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClassUsage;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DiskIdentity;

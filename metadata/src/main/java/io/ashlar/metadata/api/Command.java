@@ -1,7 +1,5 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.metadata.model.ClusterVersion;
-import io.ashlar.common.value.Copy;
 import io.ashlar.common.config.CertificateExpiry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
@@ -15,8 +13,10 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DaemonName;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.Delivery;

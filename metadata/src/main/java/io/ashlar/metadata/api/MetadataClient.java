@@ -1,22 +1,22 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.AppliedSchedule;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeContent;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import io.ashlar.metadata.model.VolumeContent;
-import io.ashlar.metadata.model.SnapshotRow;
-import java.util.Optional;
-import java.util.Set;
-import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.ClusterId;
 import java.util.List;
 import java.util.Map;
-import io.ashlar.metadata.model.AppliedSchedule;
-import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.model.Holder;
-import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The client interface to the metadata group. Calls block, so run them on virtual threads. They

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.api;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.NvmeConnection;

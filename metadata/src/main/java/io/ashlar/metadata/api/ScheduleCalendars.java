@@ -1,8 +1,8 @@
 package io.ashlar.metadata.api;
 
 import io.ashlar.metadata.model.Schedule;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ScheduleCalendar;
+import io.ashlar.metadata.model.ScheduleSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
@@ -9,6 +8,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.MemoryTables;
 import io.ashlar.metadata.table.TablesView;

@@ -1,13 +1,13 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.Schedule;
-import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSchedule;

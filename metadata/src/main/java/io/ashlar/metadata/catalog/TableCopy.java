@@ -1,8 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.Schedule;
-import io.ashlar.metadata.catalog.rules.VolumeSchedules;
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -14,7 +11,9 @@ import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.Assignment;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.DeletionSettings;
@@ -25,6 +24,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.ServerRow;

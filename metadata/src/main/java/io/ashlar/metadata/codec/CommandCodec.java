@@ -1,22 +1,22 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.proto.CalendarMessages;
 import io.ashlar.common.id.ServerId;
-import java.util.Optional;
-import io.ashlar.metadata.proto.HostPublications;
-import io.ashlar.metadata.model.StorageQuota;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Command.CloneSnapshot;
+import io.ashlar.metadata.api.Command.CreateToken;
+import io.ashlar.metadata.api.Command.CreateVolume;
+import io.ashlar.metadata.api.Command.DeleteVolume;
+import io.ashlar.metadata.api.Command.DrainServer;
+import io.ashlar.metadata.api.Command.OverrideInSync;
+import io.ashlar.metadata.api.Command.OverrideInSync.Loss;
 import io.ashlar.metadata.api.Command.PublishVolume;
 import io.ashlar.metadata.api.Command.RemoveServer;
-import io.ashlar.metadata.api.Command.DrainServer;
-import io.ashlar.metadata.api.Command.OverrideInSync.Loss;
-import io.ashlar.metadata.api.Command.OverrideInSync;
-import io.ashlar.metadata.api.Command.CreateToken;
-import io.ashlar.metadata.api.Command.DeleteVolume;
-import io.ashlar.metadata.api.Command.CloneSnapshot;
-import io.ashlar.metadata.api.Command.CreateVolume;
-import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.StorageQuota;
+import io.ashlar.metadata.proto.CalendarMessages;
+import io.ashlar.metadata.proto.HostPublications;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * Encodes and decodes commands. {@code Kinds} converts them by name, so a new kind needs no code

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Rows;

@@ -1,41 +1,41 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.model.ExtentCut;
-import io.ashlar.metadata.event.MemberEvent;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.model.VolumeState;
-import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.common.crypt.MasterId;
-import java.util.function.Function;
-import java.util.Arrays;
-import io.ashlar.metadata.proto.ProblemMessages;
-import io.ashlar.metadata.model.Problem;
-import io.ashlar.metadata.proto.ReplicationRows;
-import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.OperationRow;
+import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.VolumeState;
+import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.proto.Events;
+import io.ashlar.metadata.proto.ProblemMessages;
+import io.ashlar.metadata.proto.ReplicationRows;
 import io.ashlar.metadata.proto.Requests;
 import io.ashlar.metadata.proto.Rows;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * The types that {@link RecordMapper} does not convert by name, because their released encoding is

@@ -1,9 +1,6 @@
 package io.ashlar.metadata.codec;
 
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.StorageQuota;
-import java.util.Map;
-import io.ashlar.metadata.proto.Rows;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.Impairments;
@@ -13,12 +10,15 @@ import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.SparedIds;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.proto.Requests;
+import io.ashlar.metadata.proto.Rows;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 

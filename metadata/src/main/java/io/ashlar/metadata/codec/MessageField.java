@@ -1,7 +1,7 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.value.Records;
 import com.google.protobuf.MessageLite;
+import io.ashlar.common.value.Records;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.value.Records;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.ashlar.common.value.Records;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.util.HashMap;

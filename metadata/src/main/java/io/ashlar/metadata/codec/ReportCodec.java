@@ -1,20 +1,20 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.common.id.DeviceId;
 import static java.util.stream.Collectors.toSet;
 
-import io.ashlar.metadata.proto.ProblemMessages;
-import java.util.stream.Stream;
-import io.ashlar.metadata.model.Remedy;
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.MirrorContent;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.Remedy;
+import io.ashlar.metadata.proto.ProblemMessages;
 import io.ashlar.metadata.proto.Requests;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Encodes and decodes the irregular parts of what servers and the leader report. */
 final class ReportCodec {

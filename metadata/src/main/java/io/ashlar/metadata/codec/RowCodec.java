@@ -1,6 +1,5 @@
 package io.ashlar.metadata.codec;
 
-import java.util.UUID;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ExtentCuts;
 import io.ashlar.metadata.model.NumberedSubsystems;
@@ -9,6 +8,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.proto.Rows;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 
 /** Encodes and decodes the parts of rows that {@link RecordMapper} cannot convert by name. */
 final class RowCodec {

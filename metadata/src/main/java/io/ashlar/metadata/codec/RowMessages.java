@@ -1,13 +1,12 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.model.Usage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.proto.Rows;
+import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.proto.DeletionRows;
 import io.ashlar.metadata.proto.DrillRows;
 import io.ashlar.metadata.proto.HostKeyMessages;
@@ -16,6 +15,7 @@ import io.ashlar.metadata.proto.MachineMessages;
 import io.ashlar.metadata.proto.ReceiverRows;
 import io.ashlar.metadata.proto.ReplicationRows;
 import io.ashlar.metadata.proto.Rewrites;
+import io.ashlar.metadata.proto.Rows;
 import io.ashlar.metadata.proto.Selectors;
 import io.ashlar.metadata.proto.SourceRows;
 import io.ashlar.metadata.proto.StoreRows;

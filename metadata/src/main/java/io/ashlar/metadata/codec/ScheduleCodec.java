@@ -1,29 +1,29 @@
 package io.ashlar.metadata.codec;
 
+import com.google.protobuf.MessageLite;
+import io.ashlar.common.config.Period;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.Schedule;
+import io.ashlar.metadata.model.ScheduleCalendar;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.replication.settings.MemberSchedule;
 import io.ashlar.metadata.proto.CalendarMessages;
 import io.ashlar.metadata.proto.Drills;
-import java.util.List;
-import com.google.protobuf.MessageLite;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.proto.Selectors;
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.proto.ReplicationRows;
-import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.BackupTask;
-import io.ashlar.common.config.Period;
-import io.ashlar.metadata.model.Counters;
-import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.proto.Events;
-import io.ashlar.metadata.model.ScheduleSettings;
-import java.util.Optional;
-import io.ashlar.metadata.model.Schedule;
+import io.ashlar.metadata.proto.ReplicationRows;
 import io.ashlar.metadata.proto.Requests;
-import io.ashlar.metadata.model.JobState;
-import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.proto.Rows;
-import io.ashlar.metadata.model.replication.settings.MemberSchedule;
+import io.ashlar.metadata.proto.Selectors;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Maps schedules to their messages. Each release added a message for its new setting, and stored

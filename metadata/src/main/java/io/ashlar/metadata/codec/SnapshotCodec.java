@@ -1,6 +1,5 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.proto.Rows;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -8,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.proto.Requests;
+import io.ashlar.metadata.proto.Rows;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.event;
 
-import io.ashlar.metadata.model.Schedule;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.Period;
@@ -47,6 +46,7 @@ import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RequestResult;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;

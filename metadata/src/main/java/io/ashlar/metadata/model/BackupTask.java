@@ -1,7 +1,7 @@
 package io.ashlar.metadata.model;
 
-import java.util.Map;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.KnownIds;
+import io.ashlar.common.value.Copy;
 import java.util.Optional;
 
 /**

@@ -1,9 +1,9 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.value.Copy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

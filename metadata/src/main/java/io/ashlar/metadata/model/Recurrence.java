@@ -1,8 +1,8 @@
 package io.ashlar.metadata.model;
 
-import java.time.LocalTime;
 import io.ashlar.common.config.Period;
 import java.time.Duration;
+import java.time.LocalTime;
 
 /**
  * The times at which a periodic task is due. Times are in ms since 1970.

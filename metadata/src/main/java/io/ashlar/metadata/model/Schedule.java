@@ -1,7 +1,7 @@
 package io.ashlar.metadata.model;
 
-import java.util.List;
 import io.ashlar.common.id.VolumeId;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.config.ShellWord;
-import java.util.Locale;
 import io.ashlar.common.config.Period;
+import io.ashlar.common.config.ShellWord;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

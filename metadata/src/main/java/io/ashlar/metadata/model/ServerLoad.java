@@ -1,8 +1,8 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.value.Copy;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.value.Copy;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.model;
 
-import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import java.util.List;
 import java.util.Map;

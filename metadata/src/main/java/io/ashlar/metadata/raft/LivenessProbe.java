@@ -1,10 +1,10 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.common.config.TrustedAuthorities;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.metadata.raft.client.TlsDiagnosis;
 import java.io.IOException;
 import java.net.Socket;

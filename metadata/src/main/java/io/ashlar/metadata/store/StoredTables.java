@@ -1,11 +1,11 @@
 package io.ashlar.metadata.store;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.model.ClusterRow;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.NewsRange;

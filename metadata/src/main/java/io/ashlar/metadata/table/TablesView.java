@@ -1,6 +1,5 @@
 package io.ashlar.metadata.table;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -9,6 +8,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.EndedSnapshot;

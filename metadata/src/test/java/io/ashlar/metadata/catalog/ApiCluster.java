@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.StorageQuota;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.cloneSnapshot;
@@ -8,7 +7,6 @@ import static io.ashlar.metadata.catalog.Cluster.eventOf;
 import static io.ashlar.metadata.catalog.Cluster.releaseLease;
 import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -21,6 +19,8 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.time.Duration;
 import java.util.List;

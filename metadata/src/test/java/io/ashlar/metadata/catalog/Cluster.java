@@ -1,7 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.Tally;
-import io.ashlar.metadata.model.ClusterVersion;
 import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -21,6 +19,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.Holder;
@@ -32,6 +31,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.Tally;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;

@@ -1,13 +1,10 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
@@ -15,18 +12,21 @@ import io.ashlar.metadata.catalog.periodic.RequestExpiry;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.OperationRow;
 import io.ashlar.metadata.model.Quota;
+import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;

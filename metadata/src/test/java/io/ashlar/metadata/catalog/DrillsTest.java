@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
@@ -40,6 +39,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;

@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -32,6 +31,7 @@ import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.eventOf;
@@ -16,6 +15,7 @@ import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;

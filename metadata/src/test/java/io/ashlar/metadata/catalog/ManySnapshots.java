@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
@@ -14,6 +13,7 @@ import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
@@ -26,6 +25,7 @@ import io.ashlar.metadata.model.MaintenanceWindow;
 import io.ashlar.metadata.model.MirrorMove.Reason;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumePolicy;

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ServerLoad;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import java.util.List;
 import java.util.Set;

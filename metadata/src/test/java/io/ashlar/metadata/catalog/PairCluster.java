@@ -1,11 +1,9 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.MirrorId;
@@ -23,6 +21,7 @@ import io.ashlar.metadata.codec.MachineSamples;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
@@ -34,6 +33,7 @@ import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;

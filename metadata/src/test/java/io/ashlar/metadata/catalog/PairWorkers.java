@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog;
 import static io.ashlar.metadata.catalog.Cluster.snapshotTaken;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
@@ -24,6 +23,7 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;

@@ -1,12 +1,9 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
@@ -18,9 +15,12 @@ import io.ashlar.metadata.catalog.periodic.SelectorSync;
 import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
+import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
 import io.ashlar.metadata.catalog.space.SpaceOrder;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.TemporaryHold;

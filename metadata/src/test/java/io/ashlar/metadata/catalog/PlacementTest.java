@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.DeviceGeneration;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.assertRefused;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
@@ -20,6 +19,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Placement;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;

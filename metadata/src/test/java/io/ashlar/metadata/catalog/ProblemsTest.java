@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.api.VolumeSelection;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.assertContains;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
@@ -9,10 +8,11 @@ import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeHealth;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,7 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ServerLoad;
-import java.util.Set;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
@@ -16,9 +14,11 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class ReconnectsTest {

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.assertContains;
@@ -18,6 +17,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.MemoryTables;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import java.util.Optional;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.RewriteProgress;
@@ -8,6 +7,7 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -15,6 +14,7 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerLoad;
 import java.util.List;
 import java.util.Optional;

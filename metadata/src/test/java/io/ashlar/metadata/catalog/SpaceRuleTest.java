@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -20,6 +19,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SpaceDemand;

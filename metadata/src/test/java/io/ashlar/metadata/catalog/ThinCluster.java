@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.device;
 import static io.ashlar.metadata.catalog.Cluster.view;
@@ -17,6 +16,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.periodic.Balancer;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;

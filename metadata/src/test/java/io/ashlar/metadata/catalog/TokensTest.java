@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.model.StorageQuota;
 import static io.ashlar.common.error.ErrorCode.ALREADY_EXISTS;
 import static io.ashlar.common.error.ErrorCode.DENIED;
 import static io.ashlar.common.error.ErrorCode.INVALID;
@@ -39,6 +38,7 @@ import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.table.Tables;

@@ -1,19 +1,19 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.model.HostKeyStatus;
-import io.ashlar.metadata.model.Impairments;
-import io.ashlar.metadata.model.SpaceDemand;
-import io.ashlar.metadata.model.DeviceGeneration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.model.DeviceClass;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.HostKeyStatus;
+import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.UnreadableRange;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.proto.Requests;

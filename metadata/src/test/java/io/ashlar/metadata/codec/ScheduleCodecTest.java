@@ -1,24 +1,24 @@
 package io.ashlar.metadata.codec;
 
-import java.util.List;
-import io.ashlar.metadata.model.Recurrence;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.model.BackupTask;
-import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.common.config.Period;
-import java.util.HexFormat;
-import io.ashlar.metadata.model.ScheduleSettings;
-import java.util.Optional;
-import java.nio.ByteBuffer;
-import io.ashlar.metadata.model.JobState;
-import io.ashlar.metadata.model.ScheduleCalendar;
-import org.junit.jupiter.api.Test;
-import io.ashlar.metadata.model.replication.settings.MemberSchedule;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleCalendar;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
+import io.ashlar.metadata.model.replication.settings.MemberSchedule;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 /** {@link GoldenTest} checks the bytes that are written. This class checks the other mappings. */
 class ScheduleCodecTest {

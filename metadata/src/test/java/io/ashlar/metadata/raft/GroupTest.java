@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.GIB;
 import static io.ashlar.metadata.catalog.Cluster.acquireLease;
 import static io.ashlar.metadata.catalog.Cluster.assertRefused;
@@ -19,6 +18,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.VolumeView;

@@ -1,9 +1,9 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.metadata.catalog.Cluster;
 import static io.ashlar.metadata.catalog.Cluster.server;
 
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Cluster;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.metadata.catalog.Cluster;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -13,6 +12,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.raft.client.HeartbeatSender;

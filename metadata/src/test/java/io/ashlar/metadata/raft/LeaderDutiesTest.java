@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.Cluster.liveServer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -9,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.metadata.model.ClusterVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

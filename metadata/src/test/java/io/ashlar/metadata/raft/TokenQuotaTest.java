@@ -1,6 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.metadata.model.StorageQuota;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +11,7 @@ import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.RequestKey;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.nio.file.Path;
 import java.time.Duration;

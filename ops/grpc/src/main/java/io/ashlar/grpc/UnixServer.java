@@ -1,13 +1,8 @@
 package io.ashlar.grpc;
 
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.error.ErrorCode;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import java.util.function.Consumer;
-import java.nio.file.Files;
 import io.ashlar.common.error.Reason;
-
+import io.ashlar.common.error.StorageException;
 import io.grpc.Context;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor.MethodType;
@@ -20,14 +15,18 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -7,7 +7,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.source.SourceReply;
-
 import io.ashlar.ops.source.SourceImage;
 import java.util.Arrays;
 import java.util.NavigableMap;

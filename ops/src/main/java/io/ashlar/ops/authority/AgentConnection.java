@@ -1,12 +1,12 @@
 package io.ashlar.ops.authority;
 
-import io.ashlar.common.config.TrustedAuthorities;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.config.BuiltInAuthority;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.Printable;
+import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;

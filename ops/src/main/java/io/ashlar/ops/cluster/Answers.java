@@ -1,9 +1,8 @@
 package io.ashlar.ops.cluster;
 
-import java.util.Set;
-import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -11,6 +10,7 @@ import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Unwraps the metadata group's answers, and turns a rejection into a {@link StorageException}. */

@@ -1,10 +1,10 @@
 package io.ashlar.ops.cluster;
 
-import io.ashlar.common.time.Polling;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.ashlar.ops.cluster;
 
-import io.ashlar.common.time.Polling;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.time.Polling;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SpaceLimits;

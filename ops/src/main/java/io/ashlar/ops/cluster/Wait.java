@@ -1,8 +1,8 @@
 package io.ashlar.ops.cluster;
 
-import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Polling;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 

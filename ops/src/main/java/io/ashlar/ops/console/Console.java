@@ -2,11 +2,11 @@ package io.ashlar.ops.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.api.http.HttpListener;
 import io.ashlar.ops.api.http.Request;
 import io.ashlar.ops.api.http.Response;
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.error.StorageException;
 import java.util.Map;
 import java.util.Optional;
 

@@ -3,12 +3,12 @@ package io.ashlar.ops.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.ops.api.http.Request;
-import java.nio.ByteBuffer;
-import java.util.Map;
 import io.ashlar.ops.api.http.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 

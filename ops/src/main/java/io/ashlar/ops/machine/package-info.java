@@ -1,4 +1,7 @@
-/** The actions on servers, devices and the whole cluster, and their reports: maintenance, retirement, moves, capacity and restarts. */
+/**
+ * The actions on servers, devices and the whole cluster, and their reports: maintenance,
+ * retirement, moves, capacity and restarts.
+ */
 @NullMarked
 package io.ashlar.ops.machine;
 

@@ -1,11 +1,11 @@
 package io.ashlar.ops.replication;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.replication.CommonPoint;
 import io.ashlar.metadata.model.replication.GroupRole;
 import io.ashlar.metadata.model.replication.PeerCall;

@@ -1,10 +1,10 @@
 package io.ashlar.ops.replication;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Hold;
 import io.ashlar.metadata.model.HoldRow;

@@ -1,12 +1,12 @@
 package io.ashlar.ops.replication;
 
-import io.ashlar.metadata.api.MetadataClient;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.PinnedAuthority;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Utf8;
 import io.ashlar.metadata.model.VolumePolicy;

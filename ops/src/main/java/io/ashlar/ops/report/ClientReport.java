@@ -1,9 +1,9 @@
 package io.ashlar.ops.report;
 
-import io.ashlar.metadata.api.MetadataClient;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AttachedClient;
 import java.util.List;

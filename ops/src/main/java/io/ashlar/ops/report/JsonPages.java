@@ -1,10 +1,10 @@
 package io.ashlar.ops.report;
 
 import io.ashlar.ops.json.Json;
-import tools.jackson.core.JsonGenerator;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Serializes a report as JSON incrementally, one page of rows at a time. The report consists of one

@@ -1,8 +1,5 @@
 package io.ashlar.ops.tables;
 
-import io.ashlar.metadata.model.LossHistory;
-import io.ashlar.metadata.model.FlushedPosition;
-import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -16,13 +13,16 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;

@@ -1,10 +1,5 @@
 package io.ashlar.ops.tables;
 
-import io.ashlar.ops.json.Json;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.crypt.WrappedKey;
@@ -20,12 +15,17 @@ import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.DeviceInspector;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Creates the description of a stopped server by reading its directory and devices, for {@code

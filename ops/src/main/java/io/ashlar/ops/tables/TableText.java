@@ -1,12 +1,7 @@
 package io.ashlar.ops.tables;
 
-import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
@@ -16,6 +11,7 @@ import io.ashlar.common.file.DurableFile;
 import io.ashlar.metadata.codec.TableRowCodec;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.proto.Rows;
+import io.ashlar.ops.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,6 +21,10 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The export format of the mapping tables, as JSON lines: a header, one line per row, and an end

@@ -1,10 +1,8 @@
 package io.ashlar.ops.tool;
 
-import io.ashlar.ops.json.Json;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Reader;
@@ -14,6 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Runs an external program and captures its output, with standard error merged in. */
 public final class Tool {

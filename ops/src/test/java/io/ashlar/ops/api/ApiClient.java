@@ -1,12 +1,10 @@
 package io.ashlar.ops.api;
 
-import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -22,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Sends requests to an API instance with one token. Bodies may use ' in place of ". */
 public record ApiClient(String url, Map<String, String> headers) {

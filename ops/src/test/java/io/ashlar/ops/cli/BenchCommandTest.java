@@ -1,8 +1,8 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;

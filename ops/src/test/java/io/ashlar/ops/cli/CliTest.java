@@ -1,12 +1,10 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.json.Json;
 import static io.ashlar.ops.testing.MemoryCluster.device;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
@@ -22,6 +20,7 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.json.Json;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the command line against an in-memory metadata group. */
 class CliTest extends CommandRunner {

@@ -1,13 +1,12 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs {@code ashlar} commands in the test's JVM, and keeps what the last one printed. The tests of

@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -22,6 +21,7 @@ import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.periodic.Balancer;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.LocationRow;

@@ -1,21 +1,21 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.ops.json.Json;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import tools.jackson.databind.JsonNode;
 
 /** Runs commands against a {@link FakeSite} with three servers. */
 public abstract class OnFakeSite extends CommandRunner {

@@ -2,15 +2,15 @@ package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.regex.MatchResult;
-import java.util.Set;
-import java.util.List;
 import io.ashlar.metadata.model.ProblemKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the manual's table "Problem kinds" with {@link ProblemKind}. */

@@ -1,11 +1,9 @@
 package io.ashlar.ops.cli;
 
-import tools.jackson.databind.JavaType;
-import tools.jackson.databind.JsonNode;
-import io.ashlar.ops.json.Json;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.ashlar.ops.json.Json;
 import io.ashlar.ops.report.Report;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 
 /** Lists the routes and JSON fields that a manual shows, and those that this tree has. */
 final class ShownJson {

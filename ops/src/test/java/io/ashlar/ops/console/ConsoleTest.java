@@ -1,6 +1,5 @@
 package io.ashlar.ops.console;
 
-import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,6 +15,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AttachedClient;
+import io.ashlar.ops.json.Json;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,9 +1,7 @@
 package io.ashlar.ops.load;
 
-import io.ashlar.ops.json.Json;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.ops.json.Json;
 import io.ashlar.ops.nvmeclient.Controller;
 import io.ashlar.ops.nvmeclient.HostOptions;
 import io.ashlar.ops.nvmeclient.Initiator;
@@ -17,6 +15,8 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The client of {@code ops/bench/peers --nvme}. It reads one job per line and prints one result per

@@ -1,11 +1,10 @@
 package io.ashlar.ops.process;
 
-import io.ashlar.ops.json.Json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import tools.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import tools.jackson.databind.JsonNode;
 
 /** A read-only Kubernetes API server on loopback, for the chart's {@code lookup} calls. */
 final class FakeApiServer implements AutoCloseable {

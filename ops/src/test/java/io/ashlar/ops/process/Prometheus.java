@@ -2,7 +2,6 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -19,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /** Debian's Prometheus, set up to scrape a cluster every second and evaluate Ashlar's alerts. */
 final class Prometheus implements AutoCloseable {

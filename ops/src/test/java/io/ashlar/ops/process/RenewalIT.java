@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.BuiltInAuthority;
 import io.ashlar.common.config.ClusterAddresses;
 import io.ashlar.common.config.HostPort;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs I/O, scheduled backups and replication with certificates that last two minutes. */
 @Tag("long")

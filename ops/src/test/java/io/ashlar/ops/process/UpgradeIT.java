@@ -1,12 +1,10 @@
 package io.ashlar.ops.process;
 
-import java.util.function.Consumer;
 import static io.ashlar.ops.process.ReleasedData.assertIdentical;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,11 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests a rolling upgrade from a released version to this build while clients write, its rollback

@@ -2,12 +2,12 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import tools.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Runs {@code write_and_remember.py}, a libnbd client that records every acknowledged write. */
 final class Writer implements AutoCloseable {

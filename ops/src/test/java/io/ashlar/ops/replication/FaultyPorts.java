@@ -1,11 +1,11 @@
 package io.ashlar.ops.replication;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.replication.PeerCall;
 import io.ashlar.metadata.model.replication.PointTransfer;

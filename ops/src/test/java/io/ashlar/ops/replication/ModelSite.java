@@ -5,7 +5,6 @@ import static io.ashlar.ops.testing.MemoryCluster.spaceReport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
@@ -19,6 +18,7 @@ import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OfferedDevice;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.model.DamagedPage;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.replication;
 
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.id.ExtentId;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.ashlar.ops.scale;
 
-import io.ashlar.ops.testing.MemoryCluster;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.DeviceId;
@@ -17,6 +16,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.cluster.Answers;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

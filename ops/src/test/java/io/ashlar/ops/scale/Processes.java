@@ -1,8 +1,7 @@
 package io.ashlar.ops.scale;
 
-import io.ashlar.ops.json.Json;
-import tools.jackson.databind.JsonNode;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.ops.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Controls a running {@code ops/local-cluster}, and measures the resource use of its processes. */
 record Processes(String script, Path directory) {

@@ -1,7 +1,7 @@
 package io.ashlar.stores;
 
-import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.config.SystemAuthorities;
+import io.ashlar.common.config.TrustedAuthorities;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.ashlar.dataplane.net.wire;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.ClusterVersion;
 
 /**
  * The first message that each side of a link sends (wire.md, "Hello").

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.server.attach;
 
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
@@ -11,6 +10,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;

@@ -1,10 +1,9 @@
 package io.ashlar.dataplane.server.control;
 
-import java.util.Set;
-import io.ashlar.common.time.Polling;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.time.Timeouts;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -15,6 +14,7 @@ import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;

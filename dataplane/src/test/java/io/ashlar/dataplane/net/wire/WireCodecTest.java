@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net.wire;
 
-import io.ashlar.dataplane.journal.RunQuery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +14,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.message.ForwardReply;
 import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.FromHolder;

@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.dataplane.journal.BlockRuns;
-import io.ashlar.dataplane.journal.RunQuery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -9,10 +7,12 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 

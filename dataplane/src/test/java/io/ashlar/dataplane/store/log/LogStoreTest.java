@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.dataplane.journal.RunQuery;
 import static io.ashlar.dataplane.store.log.DeviceClient.assertFull;
 import static io.ashlar.dataplane.store.log.Samples.CLUSTER;
 import static io.ashlar.dataplane.store.log.Samples.M1;
@@ -28,6 +27,7 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.server.ServerFiles;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.store.Standing;

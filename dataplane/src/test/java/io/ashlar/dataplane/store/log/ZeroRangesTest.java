@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.store.log;
 
-import io.ashlar.dataplane.journal.RunQuery;
-import java.util.OptionalLong;
 import static io.ashlar.dataplane.store.log.Samples.M1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -21,6 +19,7 @@ import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.journal.RunQuery;
 import io.ashlar.dataplane.journal.ZeroRun;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -36,6 +35,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,7 +1,5 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.model.Schedule;
-import java.util.Comparator;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
@@ -10,10 +8,12 @@ import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.model.DeletedVolume;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Tables;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,21 +1,21 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.model.Schedule;
-import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.catalog.rules.JobRule;
-import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
 import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
 import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
+import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.catalog.balance;
 
-import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MirrorMove.Reason;

@@ -1,12 +1,11 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.metadata.model.SourceRow;
-import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
+import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
@@ -15,6 +14,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SlowDeviceLimits;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.SourceRow;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeFault;

@@ -1,9 +1,9 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceGrowth;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.Problem;

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.KeptPoint;
 import io.ashlar.metadata.model.Problem;

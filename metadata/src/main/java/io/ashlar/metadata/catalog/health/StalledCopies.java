@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.config.ShellWord;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.metadata.catalog.rules.Availability;
@@ -8,6 +7,7 @@ import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.metadata.model.Advice;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;

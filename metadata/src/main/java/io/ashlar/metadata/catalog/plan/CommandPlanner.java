@@ -1,7 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.catalog.rules.VersionRule;
-import io.ashlar.metadata.model.ClusterVersion;
 import static io.ashlar.metadata.catalog.plan.Decision.Answered;
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
@@ -9,7 +7,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.VersionRule;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.table.TablesView;
 
 /** Routes each command to the class that validates it and builds its event. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.model.Schedule;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -18,6 +17,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.replication.RemoteRow;

@@ -1,12 +1,12 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.api.Command.OverrideInSync.Loss;
 import static io.ashlar.metadata.catalog.plan.Decision.Answered;
 import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Command.OverrideInSync.Loss;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MirrorStates;

@@ -1,10 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.model.Schedule;
-import java.util.Set;
-import io.ashlar.metadata.model.JobRow;
-import java.util.stream.Stream;
-import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -13,12 +8,15 @@ import io.ashlar.metadata.catalog.plan.Decision.Answered;
 import io.ashlar.metadata.catalog.plan.Decision.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -31,6 +29,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Validates the commands that set schedules and run those of snapshots, and turns them into log

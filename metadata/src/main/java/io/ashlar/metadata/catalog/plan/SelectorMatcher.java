@@ -1,15 +1,15 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.catalog.rules.SelectorRule;
-import io.ashlar.metadata.model.Schedule;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
+import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.StoreRule;
 import io.ashlar.metadata.catalog.rules.VolumeSchedules;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Assignment;
 import io.ashlar.metadata.model.Labels;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.VolumeRow;

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.metadata.table.TablesView;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -8,6 +7,7 @@ import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.metadata.model.Schedule;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Role;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.metadata.model.Schedule;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.Assignment;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;

@@ -1,17 +1,17 @@
 package io.ashlar.metadata.catalog.rules;
 
-import io.ashlar.metadata.model.Schedule;
-import io.ashlar.metadata.api.Answer;
-import java.util.Optional;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.Schedule;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeSchedule;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;

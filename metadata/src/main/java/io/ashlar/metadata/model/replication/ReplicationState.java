@@ -1,7 +1,7 @@
 package io.ashlar.metadata.model.replication;
 
-import io.ashlar.common.value.Copy;
 import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.value.Copy;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

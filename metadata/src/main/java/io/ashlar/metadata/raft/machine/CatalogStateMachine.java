@@ -1,10 +1,8 @@
 package io.ashlar.metadata.raft.machine;
 
-import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.common.config.Version;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.AbridgedViews;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -24,7 +22,9 @@ import io.ashlar.metadata.codec.MarkCodec;
 import io.ashlar.metadata.codec.PeerVersionCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
+import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.raft.storage.CheckpointStorage;
 import io.ashlar.metadata.raft.storage.Disk;
 import io.ashlar.metadata.store.Applied;

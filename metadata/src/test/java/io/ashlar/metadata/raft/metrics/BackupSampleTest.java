@@ -2,8 +2,6 @@ package io.ashlar.metadata.raft.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.ashlar.metadata.model.ScheduleSettings;
-import java.util.Optional;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -14,9 +12,11 @@ import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ScheduleSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The backup metrics of the leader. */

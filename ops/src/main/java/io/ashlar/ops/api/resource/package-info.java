@@ -1,4 +1,7 @@
-/** The table of the API's routes, and the routes that belong to no subject: jobs, and the relay for commands after {@code ashlar login}. */
+/**
+ * The table of the API's routes, and the routes that belong to no subject: jobs, and the relay for
+ * commands after {@code ashlar login}.
+ */
 @NullMarked
 package io.ashlar.ops.api.resource;
 

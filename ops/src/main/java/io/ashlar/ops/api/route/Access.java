@@ -1,8 +1,8 @@
 package io.ashlar.ops.api.route;
 
-import io.ashlar.metadata.api.Query;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenRow;
 

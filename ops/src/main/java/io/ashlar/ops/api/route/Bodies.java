@@ -1,27 +1,27 @@
 package io.ashlar.ops.api.route;
 
-import tools.jackson.core.exc.JacksonIOException;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.databind.ObjectWriter;
-import io.ashlar.ops.json.Json;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.TokenStreamLocation;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.exc.StreamConstraintsException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.util.ByteBufferBackedInputStream;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.api.http.HttpRefusal;
 import io.ashlar.ops.api.http.Request;
+import io.ashlar.ops.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.util.ByteBufferBackedInputStream;
 
 /** Reads request bodies strictly, and writes response bodies. */
 public final class Bodies {

@@ -13,7 +13,8 @@ public final class ListFilters {
             Parameter.text("label", "Lists only items with this label: `KEY` or `KEY=VALUE`.");
     public static final Parameter ID = Parameter.text("id", "Lists only the item with this id.");
 
-    public static final Parameter NEWEST_FIRST = Parameter.flag("newestFirst", "Reverses the order.");
+    public static final Parameter NEWEST_FIRST =
+            Parameter.flag("newestFirst", "Reverses the order.");
 
     private ListFilters() {}
 

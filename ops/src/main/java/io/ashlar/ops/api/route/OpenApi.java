@@ -1,9 +1,5 @@
 package io.ashlar.ops.api.route;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 import io.ashlar.common.id.ObjectNames;
 import io.ashlar.ops.api.http.Problem;
 import io.ashlar.ops.report.TextForm;
@@ -12,6 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Generates the OpenAPI 3.0 description of a list of routes. */
 public final class OpenApi {

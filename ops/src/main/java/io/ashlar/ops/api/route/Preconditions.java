@@ -1,7 +1,7 @@
 package io.ashlar.ops.api.route;
 
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.api.http.HttpRefusal;
 import io.ashlar.ops.api.http.Request;
 import io.ashlar.ops.cluster.Precondition;

@@ -1,8 +1,7 @@
 package io.ashlar.ops.api.route;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.ops.report.TextForm;
 import java.lang.reflect.ParameterizedType;
@@ -12,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The JSON form of a Java type. It drives both the check of a request and the OpenAPI schemas. */
 sealed interface Shape {

@@ -1,11 +1,10 @@
 package io.ashlar.ops.api.route;
 
-import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
@@ -22,6 +21,7 @@ import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.EventHistory;
 import java.util.ArrayList;

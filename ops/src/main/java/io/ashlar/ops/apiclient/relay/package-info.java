@@ -1,4 +1,7 @@
-/** After {@code ashlar login}, the command line runs its usual actions on a {@code RelayClient}, and leaves work on a volume's data to the API's jobs. */
+/**
+ * After {@code ashlar login}, the command line runs its usual actions on a {@code RelayClient}, and
+ * leaves work on a volume's data to the API's jobs.
+ */
 @NullMarked
 package io.ashlar.ops.apiclient.relay;
 

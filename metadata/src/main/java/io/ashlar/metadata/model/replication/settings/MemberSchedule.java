@@ -1,12 +1,12 @@
 package io.ashlar.metadata.model.replication.settings;
 
-import io.ashlar.metadata.model.Recurrence;
-import java.util.Optional;
 import io.ashlar.common.config.Period;
+import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleCalendar;
 import io.ashlar.metadata.model.ScheduleSettings;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A snapshot schedule, as far as it concerns a replication group. Clusters exchange it as JSON, so
