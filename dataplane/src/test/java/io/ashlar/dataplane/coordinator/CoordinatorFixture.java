@@ -576,11 +576,22 @@ final class CoordinatorFixture implements CoordinatorPort {
     /** Brings the resync of B to where it copies. */
     void startCopying(BlockSet changed) {
         for (var mirror : List.of(B, A)) {
-            var list = only(taken(mirror), MirrorRequest.ListChanged.class);
+            List<MirrorRequest> requests = taken(mirror);
+            var list = only(requests, MirrorRequest.ListChanged.class);
             reply(mirror, new MirrorReply.Changed(list.id(), changed));
+            listNoZeros(mirror, requests);
         }
         var start = only(taken(B), MirrorRequest.StartResync.class);
         reply(B, new MirrorReply.Copied(start.id()));
+    }
+
+    /** A mirror answers any of these requests for its zero runs with an empty list. */
+    void listNoZeros(MirrorId mirror, List<MirrorRequest> requests) {
+        for (MirrorRequest request : requests) {
+            if (request instanceof MirrorRequest.ListZeros(long id)) {
+                reply(mirror, new MirrorReply.Zeros(id, List.of()));
+            }
+        }
     }
 
     /** A mirror completes the one flush that it was sent. */

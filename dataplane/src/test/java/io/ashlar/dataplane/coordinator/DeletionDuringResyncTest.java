@@ -53,6 +53,7 @@ final class DeletionDuringResyncTest {
                 A,
                 new MirrorReply.Changed(
                         only(atSource, MirrorRequest.ListChanged.class).id(), changed));
+        stage.listNoZeros(A, atSource);
         listCuts(atSource, MONDAY, TUESDAY);
         var start = only(stage.taken(B), MirrorRequest.StartResync.class);
         stage.reply(B, new MirrorReply.Copied(start.id()));

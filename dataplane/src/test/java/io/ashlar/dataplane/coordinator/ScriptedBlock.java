@@ -103,6 +103,7 @@ final class ScriptedBlock {
         switch (request) {
             case MirrorRequest.ListChanged list ->
                     fixture.reply(mirror, new MirrorReply.Changed(list.id(), changed));
+            case MirrorRequest.ListZeros _ -> fixture.listNoZeros(mirror, List.of(request));
             case MirrorRequest.ListCuts list -> {
                 List<Cut> cuts = withoutSnapshot.contains(mirror) ? List.of() : List.of(snapshot);
                 fixture.reply(mirror, new MirrorReply.Cuts(list.id(), cuts, 0));
