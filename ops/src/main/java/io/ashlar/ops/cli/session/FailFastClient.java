@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.raft.PeerSurvey;
 
 /**
@@ -17,6 +18,7 @@ final class FailFastClient implements MetadataClient {
 
     private final MetadataClient group;
     private final PeerProbes peers;
+    private volatile boolean isSupported;
 
     /**
      * Wraps a client, and closes it when this one is closed.
@@ -30,7 +32,13 @@ final class FailFastClient implements MetadataClient {
 
     @Override
     public Answer submit(Command command) {
-        PendingRequest<Answer> request = new PendingRequest<>(peers, () -> group.submit(command));
+        PendingRequest<Answer> request =
+                new PendingRequest<>(
+                        peers,
+                        () -> {
+                            requireSupportedGroup();
+                            return group.submit(command);
+                        });
         try {
             return request.answerAllowingStartup();
         } catch (StorageException e) {
@@ -46,6 +54,25 @@ final class FailFastClient implements MetadataClient {
                                     : "; nothing was changed"),
                     e);
         }
+    }
+
+    /** A group that is too old would silently ignore parts of a command, such as a volume's key. */
+    private void requireSupportedGroup() {
+        if (isSupported) {
+            return;
+        }
+        boolean tooOld =
+                switch (group.ask(new Query.ShowFeatureLevel())) {
+                    case Answer.Abilities leader ->
+                            leader.events() < ClusterVersion.MINIMUM.level();
+                    case Answer.Rejected no -> no.code() == ErrorCode.WRONG_VERSION;
+                    default -> false;
+                };
+        if (tooOld) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION, ClusterVersion.tooOld("the metadata leader"));
+        }
+        isSupported = true;
     }
 
     @Override

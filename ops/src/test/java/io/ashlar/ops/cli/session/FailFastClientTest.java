@@ -4,8 +4,11 @@ import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerSurvey;
 import io.ashlar.ops.testing.FaultyClient;
@@ -19,6 +22,21 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class FailFastClientTest {
+
+    @Test
+    void aGroupBeforeThePreviousReleaseGetsNoCommand() {
+        FaultyClient old = new FaultyClient();
+        old.on(Query.ShowFeatureLevel.class)
+                .answer(_ -> new Answer.Abilities(ClusterVersion.MINIMUM.level() - 1, 0));
+        PeerSurvey survey =
+                new MetadataGroup(List.of(new HostPort("127.0.0.1", 1)), Optional.empty()).survey();
+
+        try (MetadataClient client = new FailFastClient(old, survey)) {
+            assertFails(
+                    "upgrade the cluster to 0.3.0 first",
+                    () -> client.submit(new Command.SwitchBalancer(false)));
+        }
+    }
 
     @Test
     void aSlowRequestProbesThePeersAgain() throws IOException {
