@@ -1,5 +1,7 @@
 package io.ashlar.ops.health.cli;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ShowFeatureLevel;
@@ -45,9 +47,21 @@ public final class StatusCommand implements Runnable {
                     status,
                     OutagesReport.ask(metadata, status),
                     metadata.serverDetails(),
-                    metadata.ask(new ShowFeatureLevel(), Answer.Abilities.class).clusterVersion(),
+                    version(metadata),
                     BalanceSummary.ask(metadata),
                     ReplicationReport.Summary.of(new ReplicationGroups(metadata).all()));
+        }
+
+        private static ClusterVersion version(MetadataClient metadata) {
+            try {
+                return metadata.ask(new ShowFeatureLevel(), Answer.Abilities.class)
+                        .clusterVersion();
+            } catch (StorageException e) {
+                if (e.code() != ErrorCode.DENIED) {
+                    throw e;
+                }
+                return ClusterVersion.V0_3_0; // whose API does not relay the query
+            }
         }
     }
 
