@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +67,6 @@ public final class Shard implements AutoCloseable {
     private final Liveness liveness = new Liveness();
     private final Ticker ticker;
     private final LoopLender lender;
-    private final AtomicLong events = new AtomicLong();
     private long linksCheckedAt = System.nanoTime();
 
     /**
@@ -118,23 +116,6 @@ public final class Shard implements AutoCloseable {
     /** Observes a request to a mirror, sent or received. */
     void saw(MirrorRequest request) {
         lender.saw(request);
-        if (!request.routine()) {
-            countEvent();
-        }
-    }
-
-    private void countEvent() {
-        events.setOpaque(events.getPlain() + 1);
-    }
-
-    /**
-     * Returns a counter that advances only while the shard has work. Thread-safe.
-     *
-     * @deprecated the server polls its shards every second, and no longer uses this counter
-     */
-    @Deprecated
-    public long events() {
-        return events.getOpaque();
     }
 
     /** Returns the shard's event loop. */
@@ -364,9 +345,6 @@ public final class Shard implements AutoCloseable {
     }
 
     private boolean tick() {
-        if (ticker.working()) {
-            countEvent();
-        }
         links.tick();
         if (System.nanoTime() - linksCheckedAt >= IDLE_LINK_CHECK_NANOS) {
             closeIdleLinks();
@@ -395,7 +373,6 @@ public final class Shard implements AutoCloseable {
     /** Returns the host of a volume, creating it if necessary. */
     public VolumeHost volume(VolumeView view) {
         wake();
-        countEvent();
         return leases.host(view);
     }
 
@@ -429,7 +406,6 @@ public final class Shard implements AutoCloseable {
     /** Handles a link to a server coming up or going down. */
     void linked(ServerId server, boolean up) {
         wake();
-        countEvent();
         leases.linked(server, up);
         readers.linked(server, up);
     }

@@ -5,12 +5,10 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.AppliedSchedule;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeContent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -39,26 +37,6 @@ public interface MetadataClient extends AutoCloseable {
      * @throws StorageException {@code UNAVAILABLE} if no leader answered in time
      */
     Answer ask(Query query);
-
-    /**
-     * Returns how long an idle server may delay its next heartbeat. Ashlar no longer has an idle
-     * heartbeat mode: its clients return zero, and its servers do not call this method.
-     *
-     * @param wake a non-blocking callback that would end the delay early
-     * @deprecated Servers send every heartbeat at a fixed interval.
-     */
-    @Deprecated
-    default Duration rest(Holder process, Runnable wake) {
-        return Duration.ZERO;
-    }
-
-    /**
-     * Ends the delay granted by {@link #rest}.
-     *
-     * @deprecated Ashlar's clients do nothing here.
-     */
-    @Deprecated
-    default void endRest() {}
 
     @Override
     void close();

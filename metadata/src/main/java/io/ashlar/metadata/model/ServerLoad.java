@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a {@link ServerReport} that describes the server's load. Servers below the feature
- * level {@link ServerReport#BALANCING} send none.
+ * The part of a {@link ServerReport} that describes the server's load.
  *
  * @param devices the latency of each device since the previous report
  * @param mirrors the allocated space of at most {@link #MAX_MIRRORS} of the server's mirrors

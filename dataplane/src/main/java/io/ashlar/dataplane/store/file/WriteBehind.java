@@ -30,16 +30,6 @@ public interface WriteBehind {
     boolean write(ByteBuffer source, long at) throws IOException;
 
     /**
-     * Returns whether an early sync is advisable.
-     *
-     * @deprecated The store no longer syncs early, and does not call this method.
-     */
-    @Deprecated
-    default boolean wantsSync() {
-        return false;
-    }
-
-    /**
      * Blocks until no write in flight uses the remaining bytes of {@code memory}.
      *
      * @throws IOException if any write was lost

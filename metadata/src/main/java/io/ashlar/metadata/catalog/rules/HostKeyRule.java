@@ -41,10 +41,6 @@ public final class HostKeyRule {
         return tables.table(Schema.HOST_KEYS).get(host);
     }
 
-    public static boolean anyExists(TablesView tables) {
-        return !tables.table(Schema.HOST_KEYS).page("", LAST, 1).isEmpty();
-    }
-
     /** Returns the prefix that a token must cover to use a host's key; empty if there is no key. */
     public static String prefix(TablesView tables, String host) {
         return find(tables, host).map(HostKeyRow::prefix).orElse("");
