@@ -32,7 +32,7 @@ class LocaleRulesTest {
                     "grpc/src/main/java",
                     "metrics/src/main/java",
                     "stores/src/main/java",
-                    "src/main/java/io/ashlar/ops/backup",
+                    "src/main/java/io/ashlar/ops/backup/store",
                     "src/main/java/io/ashlar/ops/tables");
 
     /** A comment, a character or a string. Group 1 is a locale argument before string group 2. */

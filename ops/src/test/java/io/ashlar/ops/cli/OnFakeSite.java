@@ -26,7 +26,7 @@ public abstract class OnFakeSite extends CommandRunner {
     public final FakeSite site = new FakeSite(3);
 
     public OnFakeSite() {
-        connectTo(site);
+        connector = InMemoryGroup.of(site);
         environment.put(Session.GROUP_VARIABLE, site.address.toString());
     }
 

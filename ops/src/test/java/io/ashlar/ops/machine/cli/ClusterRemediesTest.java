@@ -66,11 +66,11 @@ class ClusterRemediesTest extends Remedies {
                     ProblemKind.PEERS.id(),
                     "metadata/raft/StrengthTest#tellsWhatOneMoreLossWouldDo",
                     ProblemKind.RECEIVER_FAILING.id(),
-                    "ops/cli/NotifyCliTest#aReceiverThatFailsIsRepairedAndTested",
+                    "ops/health/cli/NotifyCliTest#aReceiverThatFailsIsRepairedAndTested",
                     ProblemKind.NODE_LOST.id(),
-                    "ops/csi/failover/NodeFailoverTest#aPodThatStaysOnALostNodeIsAProblemOfTheCluster",
+                    "ops/kubernetes/failover/NodeFailoverTest#aPodThatStaysOnALostNodeIsAProblemOfTheCluster",
                     ProblemKind.SHARE_DOWN.id(),
-                    "ops/csi/share/SharesTest#aServerThatIsNotReadyForAMinuteIsAProblemOfTheCluster",
+                    "ops/kubernetes/share/SharesTest#aServerThatIsNotReadyForAMinuteIsAProblemOfTheCluster",
                     ProblemKind.NO_SPARE_CAPACITY.id(),
                     "metadata/catalog/SpareCapacityTest#theAdvisedDeviceEndsTheWarning");
 
