@@ -68,7 +68,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The metadata group's answer to a {@link Command} or a {@link Query}. */
+/**
+ * The metadata group's answer to a {@link Command} or a {@link Query}. An answer does not copy its
+ * collections, so its creator must not change them afterwards. Those of a decoded answer are
+ * unmodifiable.
+ */
 public sealed interface Answer {
 
     /** The command succeeded and has no result. */
@@ -91,22 +95,10 @@ public sealed interface Answer {
      * A list of snapshots. The answer to {@code PlanSnapshots} has them in the order of the
      * request.
      */
-    record Snapshots(List<SnapshotRow> snapshots) implements Answer {
-
-        /** Copies the list. */
-        public Snapshots {
-            snapshots = List.copyOf(snapshots);
-        }
-    }
+    record Snapshots(List<SnapshotRow> snapshots) implements Answer {}
 
     /** Snapshot schedules, oldest first. */
-    record Schedules(List<ScheduleRow> schedules) implements Answer {
-
-        /** Copies the list. */
-        public Schedules {
-            schedules = List.copyOf(schedules);
-        }
-    }
+    record Schedules(List<ScheduleRow> schedules) implements Answer {}
 
     /**
      * The state of the balancer.
@@ -125,15 +117,7 @@ public sealed interface Answer {
             List<MoveView> running,
             List<MoveView> planned,
             List<Problem> problems)
-            implements Answer {
-
-        /** Copies the lists. */
-        public Balance {
-            running = List.copyOf(running);
-            planned = List.copyOf(planned);
-            problems = List.copyOf(problems);
-        }
-    }
+            implements Answer {}
 
     /**
      * A list of backup jobs, oldest first. It also has the live runners (the processes that run
@@ -143,14 +127,7 @@ public sealed interface Answer {
      *     elected
      */
     record Jobs(List<JobRow> jobs, List<RunnerRow> runners, List<BackupRow> backups, long nowMillis)
-            implements Answer {
-        /** Copies the lists. */
-        public Jobs {
-            jobs = List.copyOf(jobs);
-            runners = List.copyOf(runners);
-            backups = List.copyOf(backups);
-        }
-    }
+            implements Answer {}
 
     /**
      * The caller now holds the volume's lease.
@@ -215,13 +192,7 @@ public sealed interface Answer {
             List<Usage> usage,
             Map<ServerId, ServerReport> reports,
             List<Problem> problems)
-            implements Answer {
-
-        /** Copies the map. */
-        public Servers {
-            reports = Map.copyOf(reports);
-        }
-    }
+            implements Answer {}
 
     /**
      * The answer to a server's heartbeat.
@@ -251,13 +222,6 @@ public sealed interface Answer {
             Optional<Notice> notice)
             implements Answer {
 
-        /** Copies the lists. */
-        public Heard {
-            handovers = List.copyOf(handovers);
-            snapshots = List.copyOf(snapshots);
-            reconnects = List.copyOf(reconnects);
-        }
-
         /** Returns a copy with the work that the leader keeps in memory for this server. */
         public Heard with(
                 List<Handover> toHandOver, List<Reconnect> toReconnect, Optional<Notice> toAsk) {
@@ -279,13 +243,7 @@ public sealed interface Answer {
      * @param number the id of the request; each server acts on an id only once
      * @param awaited the servers that have not acted on it yet
      */
-    record Reconnect(VolumeId volume, long number, List<ServerId> awaited) implements Answer {
-
-        /** Copies the list. */
-        public Reconnect {
-            awaited = List.copyOf(awaited);
-        }
-    }
+    record Reconnect(VolumeId volume, long number, List<ServerId> awaited) implements Answer {}
 
     /**
      * A request to hand a volume over to another server.
@@ -338,12 +296,6 @@ public sealed interface Answer {
                     mirrorsGone,
                     Map.of());
         }
-
-        /** Copies the maps. */
-        public MirrorsOn {
-            snapshots = Map.copyOf(snapshots);
-            ended = Map.copyOf(ended);
-        }
     }
 
     /**
@@ -351,20 +303,10 @@ public sealed interface Answer {
      *
      * @param next the cursor with which to request the next page; 0 if this is the last page
      */
-    record InSyncMirrors(List<InSyncMirror> mirrors, long next) implements Answer {
-        /** Copies the list. */
-        public InSyncMirrors {
-            mirrors = List.copyOf(mirrors);
-        }
-    }
+    record InSyncMirrors(List<InSyncMirror> mirrors, long next) implements Answer {}
 
     /** The mirrors that a query has selected. */
-    record Mirrors(List<MirrorId> mirrors) implements Answer {
-        /** Copies the list. */
-        public Mirrors {
-            mirrors = List.copyOf(mirrors);
-        }
-    }
+    record Mirrors(List<MirrorId> mirrors) implements Answer {}
 
     /**
      * The status of the cluster and its metadata group.
@@ -398,26 +340,14 @@ public sealed interface Answer {
      *
      * @param next the event number from which to continue reading
      */
-    record News(List<NewsRow> rows, long next) implements Answer {
-
-        /** Copies the list. */
-        public News {
-            rows = List.copyOf(rows);
-        }
-    }
+    record News(List<NewsRow> rows, long next) implements Answer {}
 
     /**
      * One part of a copy of the tables.
      *
      * @param last whether this is the final part
      */
-    record TablePart(List<TableRow> rows, boolean last) implements Answer {
-
-        /** Copies the list. */
-        public TablePart {
-            rows = List.copyOf(rows);
-        }
-    }
+    record TablePart(List<TableRow> rows, boolean last) implements Answer {}
 
     /**
      * The versions that a metadata peer knows, as {@linkplain ClusterVersion#level levels}.
@@ -450,14 +380,7 @@ public sealed interface Answer {
             Map<VolumeId, Long> flattens,
             List<MirrorId> awaited,
             boolean limitsCatchUp)
-            implements Answer {
-        /** Copies the collections. */
-        public Space {
-            reservations = List.copyOf(reservations);
-            flattens = Map.copyOf(flattens);
-            awaited = List.copyOf(awaited);
-        }
-    }
+            implements Answer {}
 
     /**
      * A server's progress into or out of maintenance mode. Each list has volume names, sorted.
@@ -474,30 +397,13 @@ public sealed interface Answer {
             List<String> leases,
             List<String> resyncing,
             List<String> failed)
-            implements Answer {
-        /** Copies the lists. */
-        public MaintenanceStatus {
-            leases = List.copyOf(leases);
-            resyncing = List.copyOf(resyncing);
-            failed = List.copyOf(failed);
-        }
-    }
+            implements Answer {}
 
     /** The volumes and snapshots that are published to an NVMe host, sorted by id. */
-    record Published(List<PublishedSubsystem> subsystems) implements Answer {
-        /** Copies the list. */
-        public Published {
-            subsystems = List.copyOf(subsystems);
-        }
-    }
+    record Published(List<PublishedSubsystem> subsystems) implements Answer {}
 
     /** The paths of each publication of a volume and its snapshots to an NVMe host. */
-    record HostPathList(List<HostPaths> hosts) implements Answer {
-        /** Copies the list. */
-        public HostPathList {
-            hosts = List.copyOf(hosts);
-        }
-    }
+    record HostPathList(List<HostPaths> hosts) implements Answer {}
 
     /**
      * The state of the NVMe paths through one server.
@@ -508,13 +414,7 @@ public sealed interface Answer {
      *     this one has a host's last path
      */
     record ServerPaths(boolean connecting, List<String> missing, List<ServerId> unchecked)
-            implements Answer {
-        /** Copies the lists. */
-        public ServerPaths {
-            missing = List.copyOf(missing);
-            unchecked = List.copyOf(unchecked);
-        }
-    }
+            implements Answer {}
 
     /**
      * API tokens, sorted by name.
@@ -523,14 +423,7 @@ public sealed interface Answer {
      *     token that has neither a prefix nor a quota
      * @param nowMillis the leader's clock, in ms since 1970
      */
-    record Tokens(List<TokenRow> tokens, List<Quota> usage, long nowMillis) implements Answer {
-
-        /** Copies the lists. */
-        public Tokens {
-            tokens = List.copyOf(tokens);
-            usage = List.copyOf(usage);
-        }
-    }
+    record Tokens(List<TokenRow> tokens, List<Quota> usage, long nowMillis) implements Answer {}
 
     /**
      * Long operations, newest first.
@@ -539,13 +432,7 @@ public sealed interface Answer {
      * @param nowMillis the leader's clock, in ms since 1970
      */
     record Operations(List<OperationRow> operations, boolean started, long nowMillis)
-            implements Answer {
-
-        /** Copies the list. */
-        public Operations {
-            operations = List.copyOf(operations);
-        }
-    }
+            implements Answer {}
 
     /**
      * Rewrites that have not ended.
@@ -553,12 +440,7 @@ public sealed interface Answer {
      * @param finished whether the rewrite with the id in the query has finished
      * @param nowMillis the leader's clock, in ms since 1970
      */
-    record Rewrites(List<RewriteRow> rows, boolean finished, long nowMillis) implements Answer {
-        /** Copies the list. */
-        public Rewrites {
-            rows = List.copyOf(rows);
-        }
-    }
+    record Rewrites(List<RewriteRow> rows, boolean finished, long nowMillis) implements Answer {}
 
     /**
      * The space of the cluster.
@@ -572,38 +454,16 @@ public sealed interface Answer {
             List<PrefixUsage> prefixes,
             List<VolumeUsage> volumes,
             String next)
-            implements Answer {
-        /** Copies the lists. */
-        public SpaceUsage {
-            classes = List.copyOf(classes);
-            prefixes = List.copyOf(prefixes);
-            volumes = List.copyOf(volumes);
-        }
-    }
+            implements Answer {}
 
     /** The space of volumes and their snapshots. */
-    record VolumeUsages(List<VolumeUsage> volumes) implements Answer {
-        /** Copies the list. */
-        public VolumeUsages {
-            volumes = List.copyOf(volumes);
-        }
-    }
+    record VolumeUsages(List<VolumeUsage> volumes) implements Answer {}
 
     /** The reasons why snapshots are still needed. */
-    record Holds(List<Hold> holds) implements Answer {
-        /** Copies the list. */
-        public Holds {
-            holds = List.copyOf(holds);
-        }
-    }
+    record Holds(List<Hold> holds) implements Answer {}
 
     /** The health of those of the requested volumes that exist. */
-    record Conditions(List<VolumeCondition> conditions) implements Answer {
-        /** Copies the list. */
-        public Conditions {
-            conditions = List.copyOf(conditions);
-        }
-    }
+    record Conditions(List<VolumeCondition> conditions) implements Answer {}
 
     /**
      * The numbers of volumes that a fault keeps from their clients.
@@ -617,13 +477,7 @@ public sealed interface Answer {
      *
      * @param jobs their schedules, if a runner has asked
      */
-    record Drills(List<DrillRow> drills, List<JobRow> jobs) implements Answer {
-        /** Copies the lists. */
-        public Drills {
-            drills = List.copyOf(drills);
-            jobs = List.copyOf(jobs);
-        }
-    }
+    record Drills(List<DrillRow> drills, List<JobRow> jobs) implements Answer {}
 
     /**
      * The selectors, oldest first.
@@ -632,57 +486,26 @@ public sealed interface Answer {
      * @param applying whether the leader has yet to apply a change of selectors or labels
      */
     record Selectors(List<SelectorStatus> selectors, List<SelectedVolume> volumes, boolean applying)
-            implements Answer {
-        /** Copies the lists. */
-        public Selectors {
-            selectors = List.copyOf(selectors);
-            volumes = List.copyOf(volumes);
-        }
-    }
+            implements Answer {}
 
     /** The problems of a volume's schedules. */
-    record ScheduleProblems(List<Problem> problems) implements Answer {
-        /** Copies the list. */
-        public ScheduleProblems {
-            problems = List.copyOf(problems);
-        }
-    }
+    record ScheduleProblems(List<Problem> problems) implements Answer {}
 
     /** The schedules of one volume. */
-    record AppliedSchedules(List<AppliedSchedule> schedules) implements Answer {
-        /** Copies the list. */
-        public AppliedSchedules {
-            schedules = List.copyOf(schedules);
-        }
-    }
+    record AppliedSchedules(List<AppliedSchedule> schedules) implements Answer {}
 
     /** The locations of backup stores. */
-    record Stores(List<String> locations) implements Answer {
-        /** Copies the list. */
-        public Stores {
-            locations = List.copyOf(locations);
-        }
-    }
+    record Stores(List<String> locations) implements Answer {}
 
     /** The calendars of the schedules that have one. */
-    record Calendars(Map<Long, ScheduleCalendar> bySchedule) implements Answer {
-        /** Copies the map. */
-        public Calendars {
-            bySchedule = Map.copyOf(bySchedule);
-        }
-    }
+    record Calendars(Map<Long, ScheduleCalendar> bySchedule) implements Answer {}
 
     /**
      * The clients of some volumes.
      *
      * @param complete whether every live server has reported its clients to this leader
      */
-    record Clients(List<AttachedClient> clients, boolean complete) implements Answer {
-        /** Copies the list. */
-        public Clients {
-            clients = List.copyOf(clients);
-        }
-    }
+    record Clients(List<AttachedClient> clients, boolean complete) implements Answer {}
 
     /**
      * What the leader knows of a Kubernetes node.
@@ -691,86 +514,40 @@ public sealed interface Answer {
      *     able to receive one
      * @param addresses those of that heartbeat; none if this leader has no recent one
      */
-    record NodeState(long silentMillis, List<String> addresses) implements Answer {
-        /** Copies the list. */
-        public NodeState {
-            addresses = List.copyOf(addresses);
-        }
-    }
+    record NodeState(long silentMillis, List<String> addresses) implements Answer {}
 
     /** What coordinators should do without. */
     record Avoidance(Avoided avoided) implements Answer {}
 
     /** The receivers of notifications, by name and without their secrets. */
-    record Receivers(List<ReceiverRow> rows) implements Answer {
-        /** Copies the list. */
-        public Receivers {
-            rows = List.copyOf(rows);
-        }
-    }
+    record Receivers(List<ReceiverRow> rows) implements Answer {}
 
     /** Registered backup stores, by name. */
-    record NamedStores(List<StoreRow> rows) implements Answer {
-        /** Copies the list. */
-        public NamedStores {
-            rows = List.copyOf(rows);
-        }
-    }
+    record NamedStores(List<StoreRow> rows) implements Answer {}
 
     /** A page of snapshots, which may be short. {@code next} is empty on the last one. */
-    record FoundSnapshots(List<FoundSnapshot> snapshots, String next) implements Answer {
-        /** Copies the list. */
-        public FoundSnapshots {
-            snapshots = List.copyOf(snapshots);
-        }
-    }
+    record FoundSnapshots(List<FoundSnapshot> snapshots, String next) implements Answer {}
 
     /** The contents of those volumes that exist. */
-    record Contents(List<VolumeContent> volumes) implements Answer {
-        /** Copies the list. */
-        public Contents {
-            volumes = List.copyOf(volumes);
-        }
-    }
+    record Contents(List<VolumeContent> volumes) implements Answer {}
 
     /**
      * The compressed volumes among those in a query, and the rows of settings of all of them.
      * {@code changes} differs once any volume's setting has changed.
      */
     record CompressedVolumes(long changes, List<VolumeId> volumes, List<SettingsRow> rows)
-            implements Answer {
-        /** Copies the lists. */
-        public CompressedVolumes {
-            volumes = List.copyOf(volumes);
-            rows = List.copyOf(rows);
-        }
-    }
+            implements Answer {}
 
     /** A page of replication groups. {@code next} is empty on the last one. */
     record Replications(
             List<ReplicationView> groups, String next, ClusterId cluster, long nowMillis)
-            implements Answer {
-        /** Copies the list. */
-        public Replications {
-            groups = List.copyOf(groups);
-        }
-    }
+            implements Answer {}
 
     /** All remotes. The runner of each is 0 unless it is alive. */
-    record Remotes(List<RemoteRow> rows) implements Answer {
-        /** Copies the list. */
-        public Remotes {
-            rows = List.copyOf(rows);
-        }
-    }
+    record Remotes(List<RemoteRow> rows) implements Answer {}
 
     /** A page of the volumes that can be undeleted. {@code next} is empty on the last one. */
-    record DeletedVolumes(List<RecoverableVolume> volumes, String next) implements Answer {
-        /** Copies the list. */
-        public DeletedVolumes {
-            volumes = List.copyOf(volumes);
-        }
-    }
+    record DeletedVolumes(List<RecoverableVolume> volumes, String next) implements Answer {}
 
     /** The cluster's settings for deletion. */
     record Deletion(DeletionSettings settings) implements Answer {}
@@ -783,24 +560,14 @@ public sealed interface Answer {
      *     has other volumes too
      */
     record ComparedSettings(GroupSettings own, List<Long> schedules, GroupSettings peer)
-            implements Answer {
-        /** Copies the list. */
-        public ComparedSettings {
-            schedules = List.copyOf(schedules);
-        }
-    }
+            implements Answer {}
 
     /**
      * A page of NVMe hosts' keys, the first host of the next page, and how often the table has
      * changed.
      */
     record HostKeyList(List<HostKeyRow> rows, Optional<String> next, long changes)
-            implements Answer {
-        /** Copies the list. */
-        public HostKeyList {
-            rows = List.copyOf(rows);
-        }
-    }
+            implements Answer {}
 
     /** The identity that a volume has adopted; empty if it has its own. */
     record Identity(Optional<DiskIdentity> adopted) implements Answer {}
@@ -818,10 +585,5 @@ public sealed interface Answer {
     }
 
     /** External sources, by the id of their volume. Their rows have the runners' secret tokens. */
-    record Sources(List<SourceStatus> sources) implements Answer {
-        /** Copies the list. */
-        public Sources {
-            sources = List.copyOf(sources);
-        }
-    }
+    record Sources(List<SourceStatus> sources) implements Answer {}
 }

@@ -84,7 +84,7 @@ final class SnapshotCodec {
     private static Map<VolumeId, Set<SnapshotId>> decode(List<Requests.SnapshotsOf> snapshots) {
         return snapshots.stream()
                 .collect(
-                        Collectors.toMap(
+                        Collectors.toUnmodifiableMap(
                                 of -> new VolumeId(of.getVolume()),
                                 of ->
                                         of.getSnapshotsList().stream()

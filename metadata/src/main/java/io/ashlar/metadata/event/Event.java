@@ -76,6 +76,8 @@ import java.util.UUID;
  * leader validates the command again. An event that allocates ids normally has the precondition
  * that no other event has allocated ids in the meantime. An event that is marked as {@link
  * Stamped#renumbered} has no such precondition, and gets the next free ids when it is applied.
+ *
+ * <p>An event does not copy its lists. Those of a decoded event are unmodifiable.
  */
 public sealed interface Event {
 
@@ -120,13 +122,7 @@ public sealed interface Event {
      * @param devices all devices of the server, in their new state
      */
     record ServerRegistered(OptionalLong previousNonce, ServerRow server, List<DeviceRow> devices)
-            implements Event {
-
-        /** Copies the list. */
-        public ServerRegistered {
-            devices = List.copyOf(devices);
-        }
-    }
+            implements Event {}
 
     /**
      * A server started or stopped listening for NVMe, or changed its address. A server without a
@@ -170,12 +166,6 @@ public sealed interface Event {
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
         }
-
-        /** Copies the lists. */
-        public VolumeCreated {
-            extents = List.copyOf(extents);
-            locations = List.copyOf(locations);
-        }
     }
 
     /**
@@ -197,12 +187,6 @@ public sealed interface Event {
         @Override
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
-        }
-
-        /** Copies the lists. */
-        public VolumeGrown {
-            extents = List.copyOf(extents);
-            locations = List.copyOf(locations);
         }
     }
 
@@ -261,11 +245,6 @@ public sealed interface Event {
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
         }
-
-        /** Copies the list. */
-        public SnapshotsPlanned {
-            snapshots = List.copyOf(snapshots);
-        }
     }
 
     /**
@@ -280,13 +259,7 @@ public sealed interface Event {
      */
     record SnapshotTaken(
             VolumeId volume, SnapshotId snapshot, long epoch, List<ExtentCut> cuts, long sizeBytes)
-            implements Event {
-
-        /** Copies the list. */
-        public SnapshotTaken {
-            cuts = List.copyOf(cuts);
-        }
-    }
+            implements Event {}
 
     /**
      * A snapshot in a group reached a new stage.
@@ -344,11 +317,6 @@ public sealed interface Event {
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
         }
-
-        /** Copies the list. */
-        public ScheduleFired {
-            snapshots = List.copyOf(snapshots);
-        }
     }
 
     /** A schedule's snapshots could not be planned. It tries again at its next due time. */
@@ -383,10 +351,6 @@ public sealed interface Event {
             Counters expected,
             List<SnapshotRow> snapshots)
             implements Event {
-        /** Copies the list. */
-        public JobStarted {
-            snapshots = List.copyOf(snapshots);
-        }
 
         @Override
         public Optional<Counters> numberedFrom() {
@@ -459,13 +423,7 @@ public sealed interface Event {
     record LeaseReleased(VolumeId volume, Holder holder, long epoch) implements Event {}
 
     /** In-sync sets changed. Each change is checked and applied independently. */
-    record MembersChanged(List<MemberEvent> changes) implements Event {
-
-        /** Copies the list. */
-        public MembersChanged {
-            changes = List.copyOf(changes);
-        }
-    }
+    record MembersChanged(List<MemberEvent> changes) implements Event {}
 
     /**
      * The flushed positions of extents advanced. The log encodes this as a {@link MembersChanged}
@@ -473,20 +431,10 @@ public sealed interface Event {
      * because no precondition depends on a flushed position. An outdated position only means that
      * some rolled-back mirrors go undetected.
      */
-    record FlushesRecorded(List<ExtentFlush> flushes) implements Event {
-        /** Copies the list. */
-        public FlushesRecorded {
-            flushes = List.copyOf(flushes);
-        }
-    }
+    record FlushesRecorded(List<ExtentFlush> flushes) implements Event {}
 
     /** Extents are flushed and idle. A report counts only while its lease epoch is the latest. */
-    record IdleExtentsRecorded(Holder process, List<ExtentFlush> extents) implements Event {
-        /** Copies the list. */
-        public IdleExtentsRecorded {
-            extents = List.copyOf(extents);
-        }
-    }
+    record IdleExtentsRecorded(Holder process, List<ExtentFlush> extents) implements Event {}
 
     /**
      * In-sync mirrors on a device were rolled back to an older state. Each mirror is marked as
@@ -494,12 +442,7 @@ public sealed interface Event {
      * then freed and the lease epoch incremented, so that a takeover already in progress cannot put
      * the mirror back into service.
      */
-    record MirrorsRolledBack(DeviceId device, List<InSyncMirror> mirrors) implements Event {
-        /** Copies the list. */
-        public MirrorsRolledBack {
-            mirrors = List.copyOf(mirrors);
-        }
-    }
+    record MirrorsRolledBack(DeviceId device, List<InSyncMirror> mirrors) implements Event {}
 
     /**
      * The list of an extent's mirrors changed: a mirror was added, or mirrors were marked for
@@ -524,13 +467,6 @@ public sealed interface Event {
         @Override
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
-        }
-
-        /** Copies the lists. */
-        public MirrorsPlanned {
-            mirrors = List.copyOf(mirrors);
-            retiring = List.copyOf(retiring);
-            added = List.copyOf(added);
         }
     }
 
@@ -565,11 +501,6 @@ public sealed interface Event {
          */
         public record Start(long planVersion, MirrorId from, LocationRow added, long bytes) {}
 
-        /** Copies the list. */
-        public MovesStarted {
-            starts = List.copyOf(starts);
-        }
-
         @Override
         public Optional<Counters> numberedFrom() {
             return Optional.of(expected);
@@ -600,12 +531,7 @@ public sealed interface Event {
             Optional<MaintenanceWindow> expected,
             Optional<MaintenanceWindow> next,
             List<ServerId> others)
-            implements Event {
-        /** Copies the list. */
-        public MaintenanceChanged {
-            others = List.copyOf(others);
-        }
-    }
+            implements Event {}
 
     /**
      * A server was removed, which frees its leases and its name. Precondition: the server's row has
@@ -681,11 +607,6 @@ public sealed interface Event {
             Event change)
             implements Event {
 
-        /** Copies the list. */
-        public Delegated {
-            volumes = List.copyOf(volumes);
-        }
-
         /** Returns a copy that wraps this change. */
         public Delegated with(Event other) {
             return new Delegated(token, key, attempt, atMillis, volumes, volume, text, other);
@@ -756,12 +677,7 @@ public sealed interface Event {
      *
      * @param obsolete the daemons that are gone, whose rows are removed
      */
-    record CertificatesReported(CertificateRow row, List<DaemonName> obsolete) implements Event {
-        /** Copies the list. */
-        public CertificatesReported {
-            obsolete = List.copyOf(obsolete);
-        }
-    }
+    record CertificatesReported(CertificateRow row, List<DaemonName> obsolete) implements Event {}
 
     /** A drill was requested. Precondition: the job exists, and its drills are in {@code epoch}. */
     record DrillRequested(long job, long epoch, long atMillis) implements Event {}
@@ -785,14 +701,7 @@ public sealed interface Event {
             List<ExtentRow> extents,
             List<LocationRow> locations,
             List<Long> reserved)
-            implements Event {
-        /** Copies the lists. */
-        public DrillVolumeCreated {
-            extents = List.copyOf(extents);
-            locations = List.copyOf(locations);
-            reserved = List.copyOf(reserved);
-        }
-    }
+            implements Event {}
 
     /**
      * A drill's temporary volume was deleted. Precondition: the drill runs, and has this volume.
@@ -852,12 +761,7 @@ public sealed interface Event {
          * @param version the volume's number in the queue of changed volumes, or 0. If it has
          *     another one now, this change is skipped
          */
-        public record Change(VolumeId volume, long version, List<Planned> assignments) {
-            /** Copies the list. */
-            public Change {
-                assignments = List.copyOf(assignments);
-            }
-        }
+        public record Change(VolumeId volume, long version, List<Planned> assignments) {}
 
         /**
          * An assignment.
@@ -865,11 +769,6 @@ public sealed interface Event {
          * @param settings present if its schedule is to be changed or, if it has none, created
          */
         public record Planned(Assignment assignment, Optional<ScheduleSettings> settings) {}
-
-        /** Copies the list. */
-        public SelectorsApplied {
-            changes = List.copyOf(changes);
-        }
     }
 
     /** An attempt of an operation was asked to stop. Precondition: it is running. */
@@ -1034,10 +933,5 @@ public sealed interface Event {
             implements Event {}
 
     /** Requests are no longer recognized when they are repeated. */
-    record RequestsExpired(List<UUID> requests) implements Event {
-        /** Copies the list. */
-        public RequestsExpired {
-            requests = List.copyOf(requests);
-        }
-    }
+    record RequestsExpired(List<UUID> requests) implements Event {}
 }
