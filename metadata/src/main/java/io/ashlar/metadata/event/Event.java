@@ -92,15 +92,28 @@ public sealed interface Event {
      * Returns the id counters from which this event's new ids were allocated, if it allocates any.
      */
     default Optional<Counters> numberedFrom() {
-        return Optional.empty();
+        return switch (unwrapped()) {
+            case VolumeCreated e -> Optional.of(e.expected);
+            case VolumeGrown e -> Optional.of(e.expected);
+            case SnapshotsPlanned e -> Optional.of(e.expected);
+            case ScheduleSet e -> Optional.of(e.expected);
+            case ScheduleFired e -> Optional.of(e.expected);
+            case JobStarted e -> Optional.of(e.expected);
+            case MirrorsPlanned e -> Optional.of(e.expected);
+            case MovesStarted e -> Optional.of(e.expected);
+            default -> Optional.empty();
+        };
     }
 
-    /**
-     * Returns the change inside a {@link Delegated}, {@link Conditional} or {@link
-     * CreatedWithSettings} event, and any other event itself.
-     */
+    /** Returns the change inside an event that wraps another, and any other event itself. */
     default Event unwrapped() {
-        return this;
+        return switch (this) {
+            case Delegated e -> e.change.unwrapped();
+            case Conditional e -> e.change.unwrapped();
+            case CreatedWithSettings e -> e.creation;
+            case CreatedFromSource e -> e.creation.unwrapped();
+            default -> this;
+        };
     }
 
     /**
@@ -160,13 +173,7 @@ public sealed interface Event {
             VolumeRow volume,
             List<ExtentRow> extents,
             List<LocationRow> locations)
-            implements Event {
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
+            implements Event {}
 
     /**
      * A volume grew: its last extent was enlarged, and new extents may have been appended. In-sync
@@ -182,13 +189,7 @@ public sealed interface Event {
             Counters expected,
             List<ExtentRow> extents,
             List<LocationRow> locations)
-            implements Event {
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
+            implements Event {}
 
     /**
      * The list of nodes that may use a volume changed. The volume's coordinator must start a new
@@ -239,13 +240,7 @@ public sealed interface Event {
      * @param snapshots the new rows, none taken yet; their volumes must not be deleted
      */
     record SnapshotsPlanned(UUID request, Counters expected, List<SnapshotRow> snapshots)
-            implements Event {
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
+            implements Event {}
 
     /**
      * A snapshot is durable on every required mirror. Precondition: the snapshot is planned. A
@@ -289,13 +284,7 @@ public sealed interface Event {
      *     not have a schedule of their own for the same purpose
      * @param atMillis the time from which new periodic drills count
      */
-    record ScheduleSet(Counters expected, Schedule schedule, long atMillis) implements Event {
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
+    record ScheduleSet(Counters expected, Schedule schedule, long atMillis) implements Event {}
 
     /**
      * A snapshot schedule was removed. Precondition: it exists.
@@ -311,13 +300,7 @@ public sealed interface Event {
      * @param expected the required value of the id counters, from which the new ids were allocated
      */
     record ScheduleFired(long schedule, long moment, Counters expected, List<SnapshotRow> snapshots)
-            implements Event {
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
+            implements Event {}
 
     /** A schedule's snapshots could not be planned. It tries again at its next due time. */
     record ScheduleFailed(long schedule, long moment, String reason) implements Event {}
@@ -350,13 +333,7 @@ public sealed interface Event {
             long atMillis,
             Counters expected,
             List<SnapshotRow> snapshots)
-            implements Event {
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
+            implements Event {}
 
     /**
      * A run of a backup job could not start, because its snapshots could not be planned. This
@@ -402,11 +379,7 @@ public sealed interface Event {
     /**
      * A deleted volume has freed the blocks that no snapshot needs. Precondition: it is deleted.
      */
-    record VolumeTrimmed(VolumeId volume) implements Event {
-
-        /** The feature level of this event. */
-        public static final int LEVEL = 7;
-    }
+    record VolumeTrimmed(VolumeId volume) implements Event {}
 
     /**
      * A volume's lease was granted in the epoch after {@code previousEpoch}.
@@ -462,13 +435,7 @@ public sealed interface Event {
             List<MirrorId> retiring,
             Counters expected,
             List<LocationRow> added)
-            implements Event {
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
-    }
+            implements Event {}
 
     /**
      * An operator replaced an extent's in-sync set (guarantee P6; protocol.md, "Overrides"). The
@@ -500,11 +467,6 @@ public sealed interface Event {
          * @param bytes the estimated space of the mirror
          */
         public record Start(long planVersion, MirrorId from, LocationRow added, long bytes) {}
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return Optional.of(expected);
-        }
     }
 
     /** A device started or stopped draining. Precondition: it exists. */
@@ -610,16 +572,6 @@ public sealed interface Event {
         /** Returns a copy that wraps this change. */
         public Delegated with(Event other) {
             return new Delegated(token, key, attempt, atMillis, volumes, volume, text, other);
-        }
-
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return change.numberedFrom();
-        }
-
-        @Override
-        public Event unwrapped() {
-            return change.unwrapped();
         }
     }
 
@@ -778,17 +730,7 @@ public sealed interface Event {
     record JobProtected(long job) implements Event {}
 
     /** A change with a further precondition: a volume still has this version. */
-    record Conditional(VolumeVersion expected, Event change) implements Event {
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return change.numberedFrom();
-        }
-
-        @Override
-        public Event unwrapped() {
-            return change.unwrapped();
-        }
-    }
+    record Conditional(VolumeVersion expected, Event change) implements Event {}
 
     /**
      * A snapshot's labels changed. Precondition: it is not deleted, and has the expected labels.
@@ -854,30 +796,10 @@ public sealed interface Event {
 
     /** A volume was created with a row of settings. */
     record CreatedWithSettings(VolumeCreated creation, Map<String, String> settings)
-            implements Event {
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return creation.numberedFrom();
-        }
-
-        @Override
-        public Event unwrapped() {
-            return creation;
-        }
-    }
+            implements Event {}
 
     /** A volume was created that reads from an external source. */
-    record CreatedFromSource(Event creation, SourceRow row) implements Event {
-        @Override
-        public Optional<Counters> numberedFrom() {
-            return creation.numberedFrom();
-        }
-
-        @Override
-        public Event unwrapped() {
-            return creation.unwrapped();
-        }
-    }
+    record CreatedFromSource(Event creation, SourceRow row) implements Event {}
 
     /** The row of a source was replaced or removed, if it still has this version. */
     record SourceChanged(VolumeId volume, long version, Optional<SourceRow> next)
