@@ -2,13 +2,9 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import java.util.Comparator;
 
 /** The key of the index of leases by server. It sorts by server first. */
-public record ServerVolume(ServerId server, VolumeId volume) implements Comparable<ServerVolume> {
-
-    private static final Comparator<ServerVolume> ORDER =
-            Comparator.comparing(ServerVolume::server).thenComparing(ServerVolume::volume);
+public record ServerVolume(ServerId server, VolumeId volume) {
 
     /** Returns the lowest key for a server. */
     public static ServerVolume first(ServerId server) {
@@ -18,10 +14,5 @@ public record ServerVolume(ServerId server, VolumeId volume) implements Comparab
     /** Returns the highest key for a server. */
     public static ServerVolume last(ServerId server) {
         return new ServerVolume(server, new VolumeId(Long.MAX_VALUE));
-    }
-
-    @Override
-    public int compareTo(ServerVolume other) {
-        return ORDER.compare(this, other);
     }
 }

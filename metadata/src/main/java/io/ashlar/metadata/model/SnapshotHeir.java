@@ -1,7 +1,6 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.VolumeId;
-import java.util.Comparator;
 
 /**
  * The key of the index of clones by parent snapshot. It sorts by parent first.
@@ -9,10 +8,7 @@ import java.util.Comparator;
  * @param origin the parent snapshot
  * @param heir the clone
  */
-public record SnapshotHeir(SnapshotKey origin, VolumeId heir) implements Comparable<SnapshotHeir> {
-
-    private static final Comparator<SnapshotHeir> ORDER =
-            Comparator.comparing(SnapshotHeir::origin).thenComparing(SnapshotHeir::heir);
+public record SnapshotHeir(SnapshotKey origin, VolumeId heir) {
 
     /** Returns the lowest key for a parent snapshot. */
     public static SnapshotHeir first(SnapshotKey origin) {
@@ -22,10 +18,5 @@ public record SnapshotHeir(SnapshotKey origin, VolumeId heir) implements Compara
     /** Returns the highest key for a parent snapshot. */
     public static SnapshotHeir last(SnapshotKey origin) {
         return new SnapshotHeir(origin, new VolumeId(Long.MAX_VALUE));
-    }
-
-    @Override
-    public int compareTo(SnapshotHeir other) {
-        return ORDER.compare(this, other);
     }
 }

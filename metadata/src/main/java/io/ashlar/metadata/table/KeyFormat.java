@@ -42,7 +42,7 @@ public record KeyFormat<K>(Comparator<K> order, Layout<K> layout) {
     static final KeyFormat<Long> NUMBER = natural(Layout.Writer::number, Layout.Reader::number);
     static final KeyFormat<String> TEXT = natural(Layout.Writer::text, Layout.Reader::text);
     static final KeyFormat<UUID> RANDOM_ID =
-            new KeyFormat<>(UNSIGNED, new Layout<>(Layout.Writer::uuid, Layout.Reader::uuid));
+            ordered(UNSIGNED, Layout.Writer::uuid, Layout.Reader::uuid);
 
     static final KeyFormat<VolumeId> VOLUME =
             natural((out, id) -> out.number(id.value()), in -> new VolumeId(in.number()));
@@ -56,23 +56,21 @@ public record KeyFormat<K>(Comparator<K> order, Layout<K> layout) {
     static final KeyFormat<ServerId> SERVER =
             natural((out, id) -> out.text(id.name()), in -> new ServerId(in.text()));
     static final KeyFormat<DeviceId> DEVICE =
-            new KeyFormat<>(
+            ordered(
                     Comparator.comparing(DeviceId::value, UNSIGNED),
-                    new Layout<>((out, id) -> out.uuid(id.value()), in -> new DeviceId(in.uuid())));
+                    (out, id) -> out.uuid(id.value()),
+                    in -> new DeviceId(in.uuid()));
 
     static final KeyFormat<DeviceMirror> DEVICE_MIRROR =
-            new KeyFormat<>(
+            ordered(
                     Comparator.comparing(DeviceMirror::device, DEVICE.order())
                             .thenComparing(DeviceMirror::mirror),
-                    new Layout<>(
-                            (out, key) ->
-                                    out.uuid(key.device().value()).number(key.mirror().value()),
-                            in ->
-                                    new DeviceMirror(
-                                            new DeviceId(in.uuid()), new MirrorId(in.number()))));
+                    (out, key) -> out.uuid(key.device().value()).number(key.mirror().value()),
+                    in -> new DeviceMirror(new DeviceId(in.uuid()), new MirrorId(in.number())));
 
     static final KeyFormat<ServerVolume> SERVER_VOLUME =
-            natural(
+            ordered(
+                    Comparator.comparing(ServerVolume::server).thenComparing(ServerVolume::volume),
                     (out, key) ->
                             out.terminatedText(key.server().name()).number(key.volume().value()),
                     in ->
@@ -83,7 +81,8 @@ public record KeyFormat<K>(Comparator<K> order, Layout<K> layout) {
             natural(KeyFormat::writeSnapshot, KeyFormat::readSnapshot);
 
     static final KeyFormat<SnapshotHeir> SNAPSHOT_CLONE =
-            natural(
+            ordered(
+                    Comparator.comparing(SnapshotHeir::origin).thenComparing(SnapshotHeir::heir),
                     (out, key) -> writeSnapshot(out, key.origin()).number(key.heir().value()),
                     in -> new SnapshotHeir(readSnapshot(in), new VolumeId(in.number())));
 
@@ -102,23 +101,35 @@ public record KeyFormat<K>(Comparator<K> order, Layout<K> layout) {
                                             .map(SnapshotId::new)));
 
     static final KeyFormat<VolumeSchedule> VOLUME_SCHEDULE =
-            natural(
+            ordered(
+                    Comparator.comparing(VolumeSchedule::volume)
+                            .thenComparingLong(VolumeSchedule::schedule),
                     (out, key) -> out.number(key.volume().value()).number(key.schedule()),
                     in -> new VolumeSchedule(new VolumeId(in.number()), in.number()));
 
     static final KeyFormat<TokenKey> TOKEN_KEY =
-            natural(
+            ordered(
+                    Comparator.comparingLong(TokenKey::token).thenComparing(TokenKey::id, UNSIGNED),
                     (out, key) -> out.number(key.token()).uuid(key.id()),
                     in -> new TokenKey(in.number(), in.uuid()));
 
     static final KeyFormat<ReceiptNumber> RECEIPT_NUMBER =
-            natural(
+            ordered(
+                    Comparator.comparingLong(ReceiptNumber::token)
+                            .thenComparingLong(ReceiptNumber::number),
                     (out, key) -> out.number(key.token()).number(key.number()),
                     in -> new ReceiptNumber(in.number(), in.number()));
 
     private static <K extends Comparable<K>> KeyFormat<K> natural(
             BiConsumer<Layout.Writer, K> write, Function<Layout.Reader, K> read) {
-        return new KeyFormat<>(Comparator.<K>naturalOrder(), new Layout<>(write, read));
+        return ordered(Comparator.<K>naturalOrder(), write, read);
+    }
+
+    private static <K> KeyFormat<K> ordered(
+            Comparator<K> order,
+            BiConsumer<Layout.Writer, K> write,
+            Function<Layout.Reader, K> read) {
+        return new KeyFormat<>(order, new Layout<>(write, read));
     }
 
     static Layout.Writer writeSnapshot(Layout.Writer out, SnapshotKey key) {
