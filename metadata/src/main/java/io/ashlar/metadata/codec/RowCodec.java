@@ -2,7 +2,6 @@ package io.ashlar.metadata.codec;
 
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ExtentCuts;
-import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.proto.Rows;
@@ -36,7 +35,7 @@ final class RowCodec {
     static Rows.Publication encode(Publications.Publication row) {
         return Rows.Publication.newBuilder()
                 .setNumber(row.number())
-                .setNode(NumberedSubsystems.storedNode(row))
+                .setNode(row.storedNode())
                 .setReadOnly(row.readOnly())
                 .setShared(row.shared())
                 .build();

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.value.Copy;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,28 +57,24 @@ public record DeletedVolume(
 
     /** Returns a copy whose snapshots are deleted with it. */
     public DeletedVolume withSnapshotsDeleted() {
-        return new DeletedVolume(volume, name, deletedMillis, expiresMillis, false, saved);
+        return copy().with(DeletedVolume::keepSnapshots, false).build();
     }
 
     /** Returns a copy that does not expire before this time. */
     public DeletedVolume keptUntil(long millis) {
-        return new DeletedVolume(
-                volume, name, deletedMillis, Math.max(expiresMillis, millis), keepSnapshots, saved);
+        return copy().with(DeletedVolume::expiresMillis, Math.max(expiresMillis, millis)).build();
     }
 
     /** Returns the row for tables that are imported from an export. */
     public DeletedVolume asImported() {
-        return new DeletedVolume(
-                volume,
-                name,
-                deletedMillis,
-                expiresMillis,
-                keepSnapshots,
-                new Saved(
-                        saved.formerNames,
-                        saved.schedules,
-                        saved.assignments,
-                        saved.lastBackup,
-                        saved.rewrite.map(RewriteRow::asImported)));
+        Saved imported =
+                Copy.of(Saved.class, saved)
+                        .with(Saved::rewrite, saved.rewrite.map(RewriteRow::asImported))
+                        .build();
+        return copy().with(DeletedVolume::saved, imported).build();
+    }
+
+    private Copy<DeletedVolume> copy() {
+        return Copy.of(DeletedVolume.class, this);
     }
 }

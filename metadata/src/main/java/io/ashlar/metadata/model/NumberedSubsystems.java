@@ -42,9 +42,4 @@ public final class NumberedSubsystems {
     public static PublicationNqn nqn(SubsystemNqn base, Publication row) {
         return new PublicationNqn(base, StoredNode.of(row).subsystem());
     }
-
-    /** Returns the node name to store, and to construct an equal publication with. */
-    public static String storedNode(Publication row) {
-        return row.storedNode();
-    }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.model;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.value.Copy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -56,19 +57,13 @@ public record OperationRow(
     /** Returns a copy with the values that its process reported. */
     public OperationRow updated(
             State next, double done, String text, Optional<ErrorCode> code, long atMillis) {
-        return new OperationRow(
-                id,
-                token,
-                fingerprint,
-                kind,
-                volume,
-                attempt,
-                next,
-                done,
-                text,
-                code,
-                createdAtMillis,
-                atMillis);
+        return Copy.of(OperationRow.class, this)
+                .with(OperationRow::state, next)
+                .with(OperationRow::progress, done)
+                .with(OperationRow::result, text)
+                .with(OperationRow::error, code)
+                .with(OperationRow::updatedAtMillis, atMillis)
+                .build();
     }
 
     /** Whether it was asked to stop, and has not reported its end. */

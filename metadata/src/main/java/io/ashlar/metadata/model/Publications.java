@@ -34,7 +34,8 @@ public record Publications(long changes, List<Publication> rows) {
             return StoredNode.of(this).node();
         }
 
-        String storedNode() {
+        /** Returns the name to store, and to construct an equal publication with. */
+        public String storedNode() {
             return node;
         }
     }

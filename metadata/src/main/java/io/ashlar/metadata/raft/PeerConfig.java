@@ -2,6 +2,7 @@ package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,27 +59,6 @@ public record PeerConfig(
         }
     }
 
-    /** Creates a configuration that listens on this peer's address in {@code peers}. */
-    public PeerConfig(
-            String id,
-            List<PeerAddress> peers,
-            Path directory,
-            Duration sessionTerm,
-            long snapshotEvery,
-            long keepEntries,
-            Optional<TlsFiles> tls) {
-        this(
-                id,
-                peers,
-                directory,
-                sessionTerm,
-                snapshotEvery,
-                keepEntries,
-                tls,
-                Optional.empty(),
-                SlowDevices.INTERVAL);
-    }
-
     /**
      * Returns a configuration with the default session term and log limits.
      *
@@ -94,53 +74,36 @@ public record PeerConfig(
                 DEFAULT_SESSION_TERM,
                 20_000,
                 10_000,
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                SlowDevices.INTERVAL);
     }
 
     /** Returns a copy with another session term. */
     public PeerConfig withSessionTerm(Duration term) {
-        return new PeerConfig(
-                id, peers, directory, term, snapshotEvery, keepEntries, tls, listen, latencyWindow);
+        return copy().with(PeerConfig::sessionTerm, term).build();
     }
 
     /** Returns a copy with another snapshot interval and number of kept entries. */
     public PeerConfig withLog(long snapshotAfter, long keep) {
-        return new PeerConfig(
-                id, peers, directory, sessionTerm, snapshotAfter, keep, tls, listen, latencyWindow);
+        return copy().with(PeerConfig::snapshotEvery, snapshotAfter)
+                .with(PeerConfig::keepEntries, keep)
+                .build();
     }
 
     /** Returns a copy with another window for device latencies. */
     public PeerConfig withLatencyWindow(Duration window) {
-        return new PeerConfig(
-                id, peers, directory, sessionTerm, snapshotEvery, keepEntries, tls, listen, window);
+        return copy().with(PeerConfig::latencyWindow, window).build();
     }
 
     /** Returns a copy with other TLS files, or without TLS. */
     public PeerConfig withTls(Optional<TlsFiles> files) {
-        return new PeerConfig(
-                id,
-                peers,
-                directory,
-                sessionTerm,
-                snapshotEvery,
-                keepEntries,
-                files,
-                listen,
-                latencyWindow);
+        return copy().with(PeerConfig::tls, files).build();
     }
 
     /** Returns a copy with another address to listen on. */
     public PeerConfig withListen(Optional<HostPort> address) {
-        return new PeerConfig(
-                id,
-                peers,
-                directory,
-                sessionTerm,
-                snapshotEvery,
-                keepEntries,
-                tls,
-                address,
-                latencyWindow);
+        return copy().with(PeerConfig::listen, address).build();
     }
 
     public HostPort listenAddress() {
@@ -150,5 +113,9 @@ public record PeerConfig(
     /** Returns this peer's entry in {@code peers}. */
     PeerAddress self() {
         return peers.stream().filter(p -> p.id().equals(id)).findFirst().orElseThrow();
+    }
+
+    private Copy<PeerConfig> copy() {
+        return Copy.of(PeerConfig.class, this);
     }
 }

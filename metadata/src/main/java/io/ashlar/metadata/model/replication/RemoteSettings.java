@@ -1,5 +1,6 @@
 package io.ashlar.metadata.model.replication;
 
+import io.ashlar.common.value.Copy;
 import java.util.List;
 
 /**
@@ -36,13 +37,8 @@ public record RemoteSettings(
 
     /** Returns the settings as users may see them. */
     public RemoteSettings withoutSecret() {
-        return new RemoteSettings(
-                urls,
-                hasSealedToken() ? "" : tokenFile,
-                caFile,
-                masterKeyFile,
-                bytesPerSecond,
-                mirrors,
-                keep);
+        return Copy.of(RemoteSettings.class, this)
+                .with(RemoteSettings::tokenFile, hasSealedToken() ? "" : tokenFile)
+                .build();
     }
 }
