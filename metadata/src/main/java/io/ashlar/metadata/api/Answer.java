@@ -373,7 +373,7 @@ public sealed interface Answer {
      * @param reservations what its devices must keep for rewrites
      * @param flattens the flattens that it may run, each with the free space that it must leave
      * @param awaited its out-of-sync mirrors for which writes wait. They may use the headroom
-     * @param limitsCatchUp false if the leader runs an earlier release, which lists no such mirrors
+     * @param limitsCatchUp always true. A server of 0.3.0 ignores {@code awaited} otherwise
      */
     record Space(
             List<MirrorReservation> reservations,

@@ -36,7 +36,7 @@ public record PathCondition(
         UNUSED,
         /** Its server is down. */
         DOWN,
-        /** Its server has not reported yet, or runs an earlier version. */
+        /** Its server has not reported yet. */
         UNKNOWN
     }
 

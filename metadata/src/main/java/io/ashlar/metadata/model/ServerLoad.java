@@ -21,12 +21,12 @@ import java.util.Optional;
  * @param sizes the space of all its mirrors. It is never sent: the leader adds it from the server's
  *     size reports
  * @param growth the rate at which each of its devices fills, where it is known
- * @param deviceChecks which of its mirrors a takeover can use; empty if it runs an earlier version
+ * @param deviceChecks which of its mirrors a takeover can use
  * @param paths the connections of NVMe hosts to all servers. It is never sent: the leader adds it
  *     from the servers' path reports
  * @param compressing whether its used space is about to shrink, because much data is being
  *     compressed
- * @param nbd what it demands of NBD clients; empty if it runs an earlier version
+ * @param nbd what it demands of NBD clients
  * @param nvmeOpen whether it admits NVMe hosts that have no key; false if it runs an earlier
  *     version
  * @param probes what it has measured of its links and processors; empty if it runs an earlier

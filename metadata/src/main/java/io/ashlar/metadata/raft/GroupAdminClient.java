@@ -65,7 +65,7 @@ final class GroupAdminClient {
 
     /**
      * A peer counts as recently heard from if its last message is younger than this. The time
-     * covers two heartbeats of an idle earlier version, which are 400 ms apart. It must be below 1
+     * covers several heartbeats. It must be below 1
      * s, which is the age that a new leader reports for a follower that has never replied.
      */
     private static final long HEARD_MILLIS = 900;

@@ -175,7 +175,7 @@ public final class RaftMetadataClient implements MetadataClient {
             Optional<Reply> batched = batching ? writes.send(command) : Optional.empty();
             Reply reply = batched.orElseGet(() -> write(List.of(command)).getFirst());
             if (reply instanceof Reply.Unchanged) {
-                batching = false; // a leader of an earlier version gives this reply to every batch
+                batching = false; // one command that cannot be planned causes this for its batch
                 reply = read(new Ask.Decide(command));
             }
             if (reply instanceof Reply.Answered(Answer answer)) {

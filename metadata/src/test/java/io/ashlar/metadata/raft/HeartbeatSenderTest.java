@@ -13,13 +13,9 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Cluster;
-import io.ashlar.metadata.codec.Reply;
-import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.raft.client.HeartbeatSender;
-import io.ashlar.metadata.raft.protocol.ByteStreams;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -31,12 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,42 +90,6 @@ final class HeartbeatSenderTest {
 
             cutOff.set(true);
             assertEquals(Optional.empty(), heartbeats.send(BEAT));
-        }
-    }
-
-    /** Leaders with an idle mode send an empty message on every stream when the tables change. */
-    @Test
-    void theWakeUpsOfAnEarlierLeaderAreIgnored() throws IOException {
-        ByteString reply =
-                ByteString.copyFrom(ReplyCodec.toBytes(new Reply.Answered(new Answer.Done())));
-        ServerCallHandler<ByteString, ByteString> waking =
-                (call, _) -> {
-                    call.sendHeaders(new Metadata());
-                    call.request(Integer.MAX_VALUE);
-                    return new ServerCall.Listener<>() {
-                        @Override
-                        public void onMessage(ByteString heartbeat) {
-                            List.of(ByteString.EMPTY, reply, ByteString.EMPTY)
-                                    .forEach(call::sendMessage);
-                        }
-                    };
-                };
-        Server leader =
-                NettyServerBuilder.forAddress(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .addService(
-                                ServerServiceDefinition.builder(ByteStreams.SERVICE)
-                                        .addMethod(ByteStreams.READ, waking)
-                                        .build())
-                        .build()
-                        .start();
-        try (HeartbeatSender heartbeats =
-                to("127.0.0.1:" + leader.getPort(), Optional.empty(), LONG)) {
-            for (int i = 0; i < 3; i++) {
-                assertEquals(Optional.of(new Answer.Done()), heartbeats.send(BEAT));
-            }
-        } finally {
-            leader.shutdownNow();
         }
     }
 

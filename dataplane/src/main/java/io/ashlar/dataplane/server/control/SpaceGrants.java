@@ -94,7 +94,7 @@ public final class SpaceGrants {
                                 .toList());
             }
             confirm(space.reservations());
-            exempt(space.limitsCatchUp() ? Set.copyOf(space.awaited()) : refused());
+            exempt(Set.copyOf(space.awaited()));
             reserving = !space.reservations().isEmpty() || !space.awaited().isEmpty();
             flattens.grant(space.flattens());
         }
@@ -121,12 +121,5 @@ public final class SpaceGrants {
 
     private void exempt(Set<MirrorId> mirrors) {
         devices.forEach(device -> device.exempt(mirrors::contains));
-    }
-
-    /** Returns the mirrors whose resync a device has refused for lack of space. */
-    private Set<MirrorId> refused() {
-        return demand().refused().stream()
-                .map(SpaceDemand.RefusedCopy::mirror)
-                .collect(Collectors.toSet());
     }
 }

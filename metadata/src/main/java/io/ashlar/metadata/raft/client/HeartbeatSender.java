@@ -36,7 +36,7 @@ public final class HeartbeatSender implements AutoCloseable {
 
     /**
      * The minimum wait before a new stream is opened; jitter may double it. The wait is long
-     * because old versions refuse every stream, and because a new leader is busy.
+     * because a new leader is busy.
      */
     private static final long REOPEN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -55,10 +55,6 @@ final class HeartbeatStream implements AutoCloseable {
 
         @Override
         public void onMessage(ByteString message) {
-            if (message.isEmpty()) { // a wake-up from a leader with an idle mode; no reply is empty
-                call.request(1);
-                return;
-            }
             if (answers.isEmpty()) {
                 call.request(1);
             }

@@ -61,7 +61,7 @@ public final class SeenLogMarks implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Reads the saved marks. Earlier versions wrote no such file.
+     * Reads the saved marks. A new server has no such file.
      *
      * @throws StorageException {@code IO} if the file cannot be read
      */
@@ -99,7 +99,7 @@ public final class SeenLogMarks implements AutoCloseable {
     }
 
     /**
-     * Reads a reply's trailer; a leader of an earlier version sends none.
+     * Reads a reply's trailer, if it has one.
      *
      * @throws StorageException {@code UNAVAILABLE} if the group was rolled back. The server then
      *     behaves as it does during an outage of the group

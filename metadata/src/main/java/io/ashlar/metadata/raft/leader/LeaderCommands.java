@@ -17,7 +17,7 @@ import java.util.function.Function;
 public final class LeaderCommands {
     /**
      * The session changes of one poll are spread over at most this many calls. A single call is not
-     * enough: until all peers support batches, each call gets only one event into the log.
+     * enough, because the size of its log entry is limited.
      */
     static final int MAX_SESSION_CALLS = 16;
 

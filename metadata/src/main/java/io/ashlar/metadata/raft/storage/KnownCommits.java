@@ -38,7 +38,7 @@ public final class KnownCommits {
     private final Object saving = new Object();
     private String saved;
 
-    /** Reads the file. Directories of earlier versions have none. */
+    /** Reads the file, if it exists. */
     public KnownCommits(Path directory) throws IOException {
         this.file = directory.resolve(FILE);
         if (Files.exists(file)) {

@@ -46,15 +46,24 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
             LeaderState leader,
             FollowerInfo follower,
             ReadLease lease) {
-        super(
-                server,
-                new ObservedLeader(
-                        leader, (sender, reply) -> ((GuardedLogAppender) sender).received(reply)),
-                follower);
+        super(server, observed(leader), follower);
         this.lease = lease;
         if (isMember(server, follower)) {
             markCaughtUp(follower);
         }
+    }
+
+    /** Passes each reply of a follower to its appender, for which Ratis has no hook. */
+    private static LeaderState observed(LeaderState leader) {
+        return Proxies.of(
+                LeaderState.class,
+                (_, method, arguments) -> {
+                    if (method.getName().equals("onAppendEntriesReply")) {
+                        ((GuardedLogAppender) arguments[0])
+                                .received((AppendEntriesReplyProto) arguments[1]);
+                    }
+                    return Proxies.forward(leader, method, arguments);
+                });
     }
 
     /**

@@ -57,10 +57,6 @@ final class HeartbeatStreamHandler implements ServerCallHandler<ByteString, Byte
             this.process = process;
         }
 
-        /**
-         * Opens the stream. The headers omit {@code ashlar-rest-millis}, so servers of earlier
-         * versions never switch to their idle heartbeat mode.
-         */
         synchronized void open() {
             process.ifPresent(known -> streams.opened(known, this));
             call.sendHeaders(new Metadata());
