@@ -9,11 +9,12 @@ import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.raft.client.TlsDiagnosis;
-import io.ashlar.metadata.raft.leader.PeerReconnect;
+import io.ashlar.metadata.raft.leader.ProcessProbe;
 import io.ashlar.metadata.raft.protocol.ClientSettings;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
-import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.client.api.GroupManagementApi;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
@@ -42,7 +42,6 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.apache.ratis.util.TimeDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,15 +57,15 @@ final class GroupAdminClient {
      * The timeout of a request. It is long, because the first call to a peer on a busy machine is
      * slow.
      */
-    private static final TimeDuration REQUEST_TIMEOUT = TimeDuration.valueOf(10, TimeUnit.SECONDS);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     /** The timeout for querying all peers once, for callers that poll. */
     private static final long POLL_TIMEOUT_SECONDS = 4;
 
     /**
      * A peer counts as recently heard from if its last message is younger than this. The time
-     * covers several heartbeats. It must be below 1
-     * s, which is the age that a new leader reports for a follower that has never replied.
+     * covers several heartbeats. It must be below 1 s, which is the age that a new leader reports
+     * for a follower that has never replied.
      */
     private static final long HEARD_MILLIS = 900;
 
@@ -121,11 +120,15 @@ final class GroupAdminClient {
     }
 
     private GroupInfo ask(HostPort address) {
-        if (!PeerReconnect.listens(address)) {
+        if (!ProcessProbe.listens(address)) {
             return new GroupInfo.Unavailable(PeerState.Role.UNREACHABLE, "not reached");
         }
         RaftPeerId id = Group.peerId(address);
-        try (RaftClient client = client(id, Group.of(List.of(address)), longTimeout())) {
+        try (RaftClient client =
+                client(
+                        id,
+                        Group.of(List.of(address)),
+                        ClientSettings.properties(REQUEST_TIMEOUT))) {
             GroupManagementApi peer = client.getGroupManagementApi(id);
             if (!peer.list().getGroupIds().contains(Group.ID)) {
                 return new GroupInfo.Empty(false);
@@ -213,13 +216,13 @@ final class GroupAdminClient {
     }
 
     private Optional<String> version(HostPort address) {
-        return askAbilities(address, longTimeout())
+        return askAbilities(address, ClientSettings.properties(REQUEST_TIMEOUT))
                 .filter(RaftClientReply::isSuccess)
                 .map(reply -> PeerVersionCodec.fromBytes(content(reply)));
     }
 
     private Optional<RaftClientReply> askAbilities(HostPort address, RaftProperties properties) {
-        if (!PeerReconnect.listens(address)) {
+        if (!ProcessProbe.listens(address)) {
             return Optional.empty();
         }
         RaftPeerId id = Group.peerId(address);
@@ -237,12 +240,6 @@ final class GroupAdminClient {
 
     private static ByteBuffer content(RaftClientReply reply) {
         return reply.getMessage().getContent().asReadOnlyByteBuffer();
-    }
-
-    private static RaftProperties longTimeout() {
-        RaftProperties properties = ClientSettings.properties();
-        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, REQUEST_TIMEOUT);
-        return properties;
     }
 
     /** Returns the leader's view of the group, if a leader has answered. */
@@ -282,9 +279,8 @@ final class GroupAdminClient {
      */
     Optional<IOException> transfer(GroupInfo.Member leader, HostPort to) {
         RaftGroup group = RaftGroup.valueOf(Group.ID, leader.peers());
-        RaftProperties longTimeout = ClientSettings.properties();
-        RaftClientConfigKeys.Rpc.setRequestTimeout(longTimeout, REQUEST_TIMEOUT);
-        try (RaftClient client = client(leader.id(), group, longTimeout)) {
+        try (RaftClient client =
+                client(leader.id(), group, ClientSettings.properties(REQUEST_TIMEOUT))) {
             client.admin().transferLeadership(Group.peerId(to), leader.id(), ELECTION_MILLIS);
             return Optional.empty();
         } catch (IOException e) {

@@ -82,7 +82,7 @@ final class GroupJoiner implements AutoCloseable {
         this.halt = halt;
         this.admitted = admitted;
         this.admin = GroupAdminClient.ofPeer(config.tls());
-        this.self = Group.of(List.of(config.self().address())).getPeers().iterator().next();
+        this.self = Group.peer(config.self().address());
         this.thread =
                 Thread.ofPlatform().name(config.id() + "-admission").daemon().start(this::run);
     }

@@ -286,14 +286,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
      * group.
      */
     private Optional<Division> member() {
-        return server.flatMap(s -> {
-            try {
-                return Optional.of(s.getDivision(Group.ID));
-            } catch (IOException e) {
-                LOG.debug("{}: no group", config.id(), e);
-                return Optional.empty();
-            }
-        });
+        return server.flatMap(Group::division);
     }
 
     @Override

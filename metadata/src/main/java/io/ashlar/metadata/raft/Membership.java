@@ -205,12 +205,7 @@ public final class Membership {
 
     /** Returns the peers as {@code id@host:port}, or as an address if the leader lacks the id. */
     private static List<String> names(RaftMetadataClient client) {
-        return switch (client.ask(new Query.ShowStatus(true))) {
-            case Answer.Status status -> status.peers();
-            case Answer.Rejected(ErrorCode code, String message) ->
-                    throw new StorageException(code, message);
-            case Answer other -> throw new IllegalStateException("not a status: " + other);
-        };
+        return client.ask(new Query.ShowStatus(true), Answer.Status.class).peers();
     }
 
     private <T> T withClient(List<HostPort> to, Function<RaftMetadataClient, T> action) {

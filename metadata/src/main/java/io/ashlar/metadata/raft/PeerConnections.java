@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.raft.leader.PeerAddressWatch;
 import io.ashlar.metadata.raft.leader.PeerAddressWatch.Contact;
 import io.ashlar.metadata.raft.leader.PeerReconnect;
+import io.ashlar.metadata.raft.leader.ProcessProbe;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -88,7 +89,7 @@ final class PeerConnections implements PeerAddressWatch.Network, AutoCloseable {
 
     @Override
     public boolean listens(HostPort peer) {
-        return PeerReconnect.listens(peer);
+        return ProcessProbe.listens(peer);
     }
 
     @Override

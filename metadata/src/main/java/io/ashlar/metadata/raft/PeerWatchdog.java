@@ -7,13 +7,11 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.raft.protocol.Group;
 import io.ashlar.metadata.raft.storage.KnownCommits;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServer.Division;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +83,8 @@ final class PeerWatchdog implements AutoCloseable {
     }
 
     private boolean isOriginal() {
-        return reached.getAsBoolean() || division().filter(d -> d.getInfo().isLeader()).isPresent();
+        return reached.getAsBoolean()
+                || Group.division(server).filter(d -> d.getInfo().isLeader()).isPresent();
     }
 
     private boolean isHeardByOthers() {
@@ -104,25 +103,12 @@ final class PeerWatchdog implements AutoCloseable {
         halt.now(reason, new StorageException(ErrorCode.IN_USE, "duplicate metadata peer"));
     }
 
-    /**
-     * Returns Ratis' state for the group; empty until a peer with an empty directory has opened its
-     * log.
-     */
-    private Optional<Division> division() {
-        try {
-            return Optional.of(server.getDivision(Group.ID));
-        } catch (IOException e) {
-            LOG.trace("{}: no group", config.id(), e);
-            return Optional.empty();
-        }
-    }
-
     private synchronized void saveUnlessClosed() {
         if (closed) {
             return;
         }
         try {
-            division().ifPresent(commits::update);
+            Group.division(server).ifPresent(commits::update);
             commits.save();
             saveFailed = false;
         } catch (IOException e) {

@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -148,7 +147,7 @@ public final class SurvivingPeer implements AutoCloseable {
 
     /** Writes a configuration with this peer as the only member, after the entry {@code end}. */
     static void writeSinglePeerConfiguration(Path log, TermIndex end, HostPort address) {
-        RaftPeer self = Group.of(List.of(address)).getPeers().iterator().next();
+        RaftPeer self = Group.peer(address);
         // Ratis uses the configuration with the highest index. A new leader logs that configuration
         // again as the first entry of its term, so it will get the index that is used here.
         LogEntryProto entry =

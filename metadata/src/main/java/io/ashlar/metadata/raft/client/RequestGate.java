@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.retry.RetryPolicy;
-import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,19 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class RequestGate implements RetryPolicy {
 
     static final int MAX_IN_FLIGHT = 64;
-
-    private static final Action RETRY_NOW =
-            new Action() {
-                @Override
-                public boolean shouldRetry() {
-                    return true;
-                }
-
-                @Override
-                public TimeDuration getSleepTime() {
-                    return TimeDuration.ZERO;
-                }
-            };
 
     /** Which limits apply to a call. */
     public enum Kind {
@@ -118,7 +104,7 @@ public final class RequestGate implements RetryPolicy {
         }
         try {
             Thread.sleep(Backoff.jitter(Duration.ofNanos(pause)));
-            return awaitTurn() ? RETRY_NOW : NO_RETRY_ACTION;
+            return awaitTurn() ? RETRY_WITHOUT_SLEEP_ACTION : NO_RETRY_ACTION;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return NO_RETRY_ACTION;

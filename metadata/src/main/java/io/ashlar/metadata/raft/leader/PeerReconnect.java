@@ -1,8 +1,6 @@
 package io.ashlar.metadata.raft.leader;
 
 import io.ashlar.common.config.HostPort;
-import java.io.IOException;
-import java.net.Socket;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,8 +19,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerReconnect {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerReconnect.class);
-    private static final int CONNECT_MILLIS = 200;
-
     private final Supplier<List<HostPort>> others;
     private final BooleanSupplier hasLeader;
     private final Predicate<HostPort> listens;
@@ -62,17 +58,6 @@ public final class PeerReconnect {
                 LOG.info("{} listens again", other);
                 reconnect.accept(other);
             }
-        }
-    }
-
-    /** Opens and closes a connection, within 200 ms. */
-    public static boolean listens(HostPort address) {
-        try (Socket probe = new Socket()) {
-            probe.connect(address.resolve(), CONNECT_MILLIS);
-            return true;
-        } catch (IOException e) {
-            LOG.trace("{} is unreachable", address, e);
-            return false;
         }
     }
 }

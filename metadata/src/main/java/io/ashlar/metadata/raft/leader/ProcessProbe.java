@@ -95,6 +95,11 @@ public final class ProcessProbe {
         ports.put(row.id(), new Port(row.nonce(), open));
     }
 
+    /** Whether a process accepts connections at this address. */
+    public static boolean listens(HostPort address) {
+        return connect(address) == Result.OPEN;
+    }
+
     /** Opens and closes a connection, within 200 ms. */
     public static Result connect(HostPort address) {
         try (Socket socket = new Socket()) {

@@ -1,12 +1,16 @@
 package io.ashlar.metadata.raft.protocol;
 
 import io.ashlar.common.config.HostPort;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
 
 /**
  * Derives the Raft ids of the group and its peers. Clients know only addresses, so a peer's Raft id
@@ -31,6 +35,15 @@ public final class Group {
 
     public static RaftPeer peer(HostPort address) {
         return RaftPeer.newBuilder().setId(peerId(address)).setAddress(address.toString()).build();
+    }
+
+    /** Returns Ratis' state for the group; empty while the peer has no open log. */
+    public static Optional<Division> division(RaftServer server) {
+        try {
+            return Optional.of(server.getDivision(ID));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     public static RaftGroup of(List<HostPort> addresses) {

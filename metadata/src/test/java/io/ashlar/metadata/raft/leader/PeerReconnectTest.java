@@ -63,8 +63,8 @@ class PeerReconnectTest {
         HostPort address;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new HostPort("127.0.0.1", socket.getLocalPort());
-            assertTrue(PeerReconnect.listens(address));
+            assertTrue(ProcessProbe.listens(address));
         }
-        assertFalse(PeerReconnect.listens(address));
+        assertFalse(ProcessProbe.listens(address));
     }
 }
