@@ -14,8 +14,7 @@ import java.util.Optional;
  * @param copying whether the server copies mirrors, or has copies queued
  * @param unreadable the data that blocks its copies, in at most {@link #MAX_UNREADABLE} ranges
  * @param demand its background work that needs space
- * @param check what it has found by comparing its mirrors with the tables; empty if it runs an
- *     earlier version
+ * @param check what it has found by comparing its mirrors with the tables
  * @param stalled the copies that the leader has found to be stalled. The leader adds them to its
  *     own copy of the report, so they are never encoded
  * @param sizes the space of all its mirrors. It is never sent: the leader adds it from the server's
@@ -27,10 +26,8 @@ import java.util.Optional;
  * @param compressing whether its used space is about to shrink, because much data is being
  *     compressed
  * @param nbd what it demands of NBD clients
- * @param nvmeOpen whether it admits NVMe hosts that have no key; false if it runs an earlier
- *     version
- * @param probes what it has measured of its links and processors; empty if it runs an earlier
- *     version
+ * @param nvmeOpen whether it admits NVMe hosts that have no key
+ * @param probes what it has measured of its links and processors
  * @param clients its clients. They are never sent: the leader adds them from the server's last
  *     report of clients
  * @param impairments the impaired parts of the whole cluster. They are never sent: the leader adds

@@ -31,6 +31,7 @@ import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
 import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
+import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Impairments;
@@ -309,76 +310,75 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     /** Does not take this object's lock, so a heartbeat never waits for a poll. */
     @Override
-    public void heard(Query.Heartbeat heartbeat) {
-        sessions.touch(heartbeat.server(), heartbeat.nonce(), System.nanoTime());
-        reachability.heard(heartbeat);
-        nodes.heard(heartbeat, System.nanoTime());
-        slowDevices.heard(heartbeat.report().load().devices());
+    public Optional<Answer> heard(Query query) {
+        long now = System.nanoTime();
+        return switch (query) {
+            case Query.Heartbeat heartbeat -> {
+                sessions.touch(heartbeat.server(), heartbeat.nonce(), now);
+                reachability.heard(heartbeat);
+                nodes.heard(heartbeat, now);
+                slowDevices.heard(heartbeat.report().load().devices());
+                yield Optional.empty();
+            }
+            case Query.RunnerHeartbeat heartbeat -> {
+                jobs.heard(heartbeat);
+                yield Optional.empty();
+            }
+            case Query.ReportProblems report -> {
+                kubernetes.heard(report, now);
+                yield Optional.of(new Answer.Done());
+            }
+            case Query.ReportClients clients -> {
+                reachability.heard(clients);
+                yield Optional.of(new Answer.Done());
+            }
+            case Query.ReportSizes sizes -> Optional.of(reachability.heard(sizes));
+            case Query.ReportPaths paths -> Optional.of(reachability.heard(paths));
+            case Query.NodeHeartbeat heartbeat -> Optional.of(nodes.heard(heartbeat, now));
+            case Query.ShowNode node -> Optional.of(nodes.state(node, now));
+            default -> Optional.empty();
+        };
     }
 
+    /**
+     * Does not take this object's lock. That must be taken before the tables' lock, which the
+     * caller holds.
+     */
     @Override
-    public void heard(Query.ReportProblems report) {
-        kubernetes.heard(report, System.nanoTime());
-    }
-
-    @Override
-    public NodeHeartbeats nodes() {
-        return nodes;
-    }
-
-    @Override
-    public void heard(Query.RunnerHeartbeat heartbeat) {
-        jobs.heard(heartbeat);
-    }
-
-    @Override
-    public Answer heard(Query.ReportSizes sizes) {
-        return reachability.heard(sizes);
-    }
-
-    @Override
-    public void heard(Query.ReportClients clients) {
-        reachability.heard(clients);
-    }
-
-    @Override
-    public Answer heard(Query.ReportPaths paths) {
-        return reachability.heard(paths);
-    }
-
-    @Override
-    public void wanted(Answer.Handover handover) {
-        // Do not take this object's lock here. It must be taken before the tables' lock, which the
-        // caller may already hold.
-        synchronized (handovers) {
-            handovers.want(handover, System.nanoTime());
+    public Answer complete(TablesView view, Query query, Answer answer) {
+        if (answer instanceof Answer.Handover handover) {
+            synchronized (handovers) {
+                handovers.want(handover, System.nanoTime());
+            }
         }
+        if (answer instanceof Answer.Reconnect reconnect) {
+            synchronized (reconnects) {
+                reconnects.want(reconnect, System.nanoTime());
+            }
+        }
+        return query instanceof Query.Heartbeat h && answer instanceof Answer.Heard heard
+                ? heard.with(
+                        handovers(view, h.server()),
+                        reconnects(),
+                        agenda.notice(h.server()).map(notice -> withHostKeys(notice, view)))
+                : answer;
     }
 
-    @Override
-    public List<Answer.Handover> handovers(TablesView view, ServerId holder) {
+    private List<Answer.Handover> handovers(TablesView view, ServerId holder) {
         synchronized (handovers) {
             return handovers.of(view, observed, holder, System.nanoTime());
         }
     }
 
-    @Override
-    public void wanted(Answer.Reconnect reconnect) {
-        synchronized (reconnects) {
-            reconnects.want(reconnect, System.nanoTime());
-        }
-    }
-
-    @Override
-    public List<Answer.Reconnect> reconnects() {
+    private List<Answer.Reconnect> reconnects() {
         synchronized (reconnects) {
             return reconnects.current(System.nanoTime());
         }
     }
 
-    @Override
-    public Optional<Notice> notice(ServerId server) {
-        return agenda.notice(server);
+    private static Notice withHostKeys(Notice notice, TablesView view) {
+        return new Notice(
+                notice.work(), notice.servers() + HostKeyRule.changes(view), notice.ended());
     }
 
     @Override

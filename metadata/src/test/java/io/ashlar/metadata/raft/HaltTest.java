@@ -6,13 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.NodeHeartbeats;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.raft.machine.CatalogStateMachine;
@@ -31,6 +28,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -56,34 +54,23 @@ class HaltTest {
 
     private record Follower() implements Leadership {
         @Override
-        public void heard(Query.ReportClients clients) {}
-
-        @Override
-        public void heard(Query.ReportProblems report) {}
-
-        @Override
-        public NodeHeartbeats nodes() {
-            return new NodeHeartbeats();
+        public Optional<Answer> heard(Query query) {
+            return Optional.empty();
         }
 
         @Override
-        public Answer heard(Query.ReportPaths paths) {
-            return new Answer.Done();
+        public Answer complete(TablesView tables, Query query, Answer answer) {
+            return answer;
         }
 
         @Override
-        public Answer heard(Query.ReportSizes sizes) {
-            return new Answer.Done();
+        public Set<String> peersDown() {
+            return Set.of();
         }
 
         @Override
         public CompletableFuture<Boolean> confirm() {
             return CompletableFuture.completedFuture(false);
-        }
-
-        @Override
-        public Optional<Notice> notice(ServerId server) {
-            return Optional.empty();
         }
 
         @Override
@@ -93,28 +80,6 @@ class HaltTest {
 
         @Override
         public void begin() {}
-
-        @Override
-        public void heard(Query.Heartbeat heartbeat) {}
-
-        @Override
-        public void heard(Query.RunnerHeartbeat heartbeat) {}
-
-        @Override
-        public void wanted(Answer.Handover handover) {}
-
-        @Override
-        public List<Answer.Handover> handovers(TablesView tables, ServerId holder) {
-            return List.of();
-        }
-
-        @Override
-        public void wanted(Answer.Reconnect reconnect) {}
-
-        @Override
-        public List<Answer.Reconnect> reconnects() {
-            return List.of();
-        }
 
         @Override
         public GroupState group(long appliedIndex) {

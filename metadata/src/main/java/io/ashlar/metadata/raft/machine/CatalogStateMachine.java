@@ -6,7 +6,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.AbridgedViews;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.catalog.GroupState;
@@ -15,7 +14,6 @@ import io.ashlar.metadata.catalog.Outcome;
 import io.ashlar.metadata.catalog.Plan;
 import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.catalog.Reader;
-import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.MarkCodec;
@@ -259,8 +257,9 @@ public final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
-    private static String message(Throwable e) {
-        return Optional.ofNullable(e.getMessage()).orElseGet(e::toString);
+    private static Reply rejection(StorageException e) {
+        String message = Optional.ofNullable(e.getMessage()).orElseGet(e::toString);
+        return new Reply.Answered(new Answer.Rejected(e.code(), message));
     }
 
     @Override
@@ -364,7 +363,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
             }
             reply = leads ? form.apply(reply(ask)) : new Reply.Elsewhere();
         } catch (StorageException e) {
-            reply = new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
+            reply = rejection(e);
         }
         return CompletableFuture.completedFuture(message(reply));
     }
@@ -377,7 +376,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
         try {
             return reply(ask);
         } catch (StorageException e) {
-            return new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
+            return rejection(e);
         }
     }
 
@@ -388,28 +387,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
             case Ask.Of(Query.Heartbeat h)
                     when h.report().abilities() < ClusterVersion.MINIMUM.serverLevel() ->
                     new Reply.Answered(tooOld(h.server()));
-            case Ask.Of(Query.ReportSizes sizes) -> new Reply.Answered(leadership.heard(sizes));
-            case Ask.Of(Query.ReportPaths paths) -> new Reply.Answered(leadership.heard(paths));
-            case Ask.Of(Query.NodeHeartbeat heartbeat) ->
-                    new Reply.Answered(leadership.nodes().heard(heartbeat, System.nanoTime()));
-            case Ask.Of(Query.ShowNode node) ->
-                    new Reply.Answered(leadership.nodes().state(node, System.nanoTime()));
-            case Ask.Of(Query.ReportProblems report) -> {
-                leadership.heard(report);
-                yield new Reply.Answered(new Answer.Done());
-            }
-            case Ask.Of(Query.ReportClients clients) -> {
-                leadership.heard(clients);
-                yield new Reply.Answered(new Answer.Done());
-            }
-            case Ask.Of(Query query) -> {
-                if (query instanceof Query.Heartbeat h) {
-                    leadership.heard(h);
-                } else if (query instanceof Query.RunnerHeartbeat h) {
-                    leadership.heard(h);
-                }
-                yield new Reply.Answered(read(query));
-            }
+            case Ask.Of(Query query) ->
+                    new Reply.Answered(leadership.heard(query).orElseGet(() -> read(query)));
             case Ask.Decide(Command command) -> {
                 GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
                 yield switch (tables.read(view -> Planner.plan(view, group, command))) {
@@ -436,29 +415,9 @@ public final class CatalogStateMachine extends BaseStateMachine {
     /** Answers a query from this peer's tables, without confirming that it leads. */
     public Answer read(Query query) {
         GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
-        return tables.read(view -> answer(view, group, query));
-    }
-
-    /** Adds handovers, reconnects and notices, which are in the leader's memory only. */
-    private Answer answer(TablesView view, GroupState group, Query query) {
-        Answer answer = Reader.answer(view, group, leadership::peersDown, query);
-        if (answer instanceof Answer.Handover handover) {
-            leadership.wanted(handover);
-        }
-        if (answer instanceof Answer.Reconnect reconnect) {
-            leadership.wanted(reconnect);
-        }
-        return query instanceof Query.Heartbeat h && answer instanceof Answer.Heard heard
-                ? heard.with(
-                        leadership.handovers(view, h.server()),
-                        leadership.reconnects(),
-                        leadership.notice(h.server()).map(notice -> withHostKeys(notice, view)))
-                : answer;
-    }
-
-    private static Notice withHostKeys(Notice notice, TablesView view) {
-        return new Notice(
-                notice.work(), notice.servers() + HostKeyRule.changes(view), notice.ended());
+        return tables.read(view ->
+                leadership.complete(
+                        view, query, Reader.answer(view, group, leadership::peersDown, query)));
     }
 
     private static Message message(Reply reply) {
