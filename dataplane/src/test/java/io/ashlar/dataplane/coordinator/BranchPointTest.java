@@ -78,7 +78,14 @@ final class BranchPointTest implements QuietPort {
                 new VolumeCoordinator(
                         TestValues.CLUSTER,
                         EPOCH,
-                        new VolumeView(volume, List.of(row), places, Map.of()),
+                        new VolumeView(
+                                volume,
+                                List.of(row),
+                                places,
+                                Map.of(),
+                                List.of(),
+                                List.of(),
+                                false),
                         SERVER,
                         Timing.DEFAULT,
                         new CopyBudget(1 << 30, now),

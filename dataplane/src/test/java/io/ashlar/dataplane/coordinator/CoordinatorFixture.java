@@ -280,7 +280,10 @@ final class CoordinatorFixture implements CoordinatorPort {
                         volume,
                         List.of(row),
                         mirrors.stream().collect(Collectors.toMap(id -> id, this::location)),
-                        Map.of());
+                        Map.of(),
+                        List.of(),
+                        List.of(),
+                        false);
         coordinator =
                 new VolumeCoordinator(
                         TestValues.CLUSTER,

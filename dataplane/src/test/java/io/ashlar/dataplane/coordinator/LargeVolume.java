@@ -131,7 +131,14 @@ final class LargeVolume implements QuietPort {
                 new VolumeCoordinator(
                         TestValues.CLUSTER,
                         EPOCH,
-                        new VolumeView(volume, List.copyOf(rows.values()), locations, Map.of()),
+                        new VolumeView(
+                                volume,
+                                List.copyOf(rows.values()),
+                                locations,
+                                Map.of(),
+                                List.of(),
+                                List.of(),
+                                false),
                         SOURCE,
                         Timing.DEFAULT,
                         budget,

@@ -37,7 +37,14 @@ class ReadOnlyPublicationTest {
                         List.of(new ExtentId(3)),
                         new VolumePolicy(1, 1),
                         new Lease(0, Optional.empty()));
-        return new VolumeView(volume.withPublications(publications), List.of(), Map.of(), Map.of());
+        return new VolumeView(
+                volume.withPublications(publications),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                List.of(),
+                List.of(),
+                false);
     }
 
     @Test

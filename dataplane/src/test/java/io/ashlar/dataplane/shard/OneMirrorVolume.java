@@ -48,7 +48,13 @@ final class OneMirrorVolume {
         ServerRow other =
                 new ServerRow(OTHER, new UUID(5, 6), "z", nowhere, nowhere, otherState, 8, false);
         return new VolumeView(
-                volume, List.of(extent), Map.of(mirror, location), Map.of(OTHER, other));
+                volume,
+                List.of(extent),
+                Map.of(mirror, location),
+                Map.of(OTHER, other),
+                List.of(),
+                List.of(),
+                false);
     }
 
     /** Returns the server that coordinates it. */

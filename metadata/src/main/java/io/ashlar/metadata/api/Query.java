@@ -254,13 +254,7 @@ public sealed interface Query {
      * A server's heartbeat. It renews the session in the leader's memory, and is never written to
      * the log.
      */
-    record Heartbeat(ServerId server, long nonce, ServerReport report) implements Query {
-
-        /** Creates a heartbeat without a report. */
-        public Heartbeat(ServerId server, long nonce) {
-            this(server, nonce, ServerReport.NONE);
-        }
-    }
+    record Heartbeat(ServerId server, long nonce, ServerReport report) implements Query {}
 
     /** Asks what remains to be done before a server can be stopped, or after it has returned. */
     record ShowMaintenance(ServerId server) implements Query {}

@@ -48,7 +48,12 @@ public final class BatchCodec {
                         .toByteArray();
     }
 
-    /** Decodes the events of a log entry. There is at least one. */
+    /**
+     * Decodes the events of a log entry. There is at least one.
+     *
+     * @throws io.ashlar.common.error.StorageException {@code CORRUPT}, or {@code WRONG_VERSION} for
+     *     an event of a later version
+     */
     public static List<Stamped> events(ByteBuffer bytes) {
         return Parsing.parse(
                 "event",

@@ -6,7 +6,6 @@ import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Rows;
-import java.nio.ByteBuffer;
 
 /**
  * Encodes and decodes the events in the Raft log. {@code Kinds} converts them by name, so a new
@@ -17,21 +16,6 @@ public final class EventCodec {
     private static final Kinds<Event> KINDS = new Kinds<>(Event.class, Events.Event.class);
 
     private EventCodec() {}
-
-    /** Encodes an event as a log entry. */
-    public static byte[] toBytes(Event event) {
-        return encode(event).toByteArray();
-    }
-
-    /**
-     * Decodes the event of a log entry.
-     *
-     * @throws io.ashlar.common.error.StorageException {@code CORRUPT}, or {@code WRONG_VERSION} for
-     *     an event of a later version
-     */
-    public static Event fromBytes(ByteBuffer bytes) {
-        return Parsing.parse("event", Events.Event.parser(), bytes, EventCodec::decode);
-    }
 
     /** Encodes an event as a log entry, with its timestamp and renumbering flag. */
     public static byte[] toBytes(Stamped stamped) {

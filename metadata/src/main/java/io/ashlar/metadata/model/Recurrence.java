@@ -29,14 +29,6 @@ public record Recurrence(Period every, long atSeconds) {
         return latest(now) + millis();
     }
 
-    /**
-     * Whether a due time has passed since {@code last}. A {@code last} that is more than one period
-     * in the future came from a wrong clock, and is ignored.
-     */
-    public boolean due(long last, long now) {
-        return latest(now) > last || last - latest(now) > millis();
-    }
-
     /** Returns {@code atSeconds} as {@code HH:MM}. */
     public String timeOfDay() {
         return LocalTime.ofSecondOfDay(atSeconds).toString();

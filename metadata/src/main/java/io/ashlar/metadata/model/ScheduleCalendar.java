@@ -115,7 +115,10 @@ public record ScheduleCalendar(String timeZone, String weekday) {
         return toUtc(latestLocal(times, now) + times.millis());
     }
 
-    /** Like {@link Recurrence#due}. */
+    /**
+     * Whether a due time has passed since {@code last}. A {@code last} that is more than one period
+     * in the future came from a wrong clock, and is ignored.
+     */
     public boolean due(Recurrence times, long last, long now) {
         return latest(times, now) > last || last > next(times, now);
     }

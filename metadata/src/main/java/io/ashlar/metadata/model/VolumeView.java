@@ -29,15 +29,6 @@ public record VolumeView(
         List<ExtentCut> originCuts,
         boolean copiesOrigin) {
 
-    /** Creates the view of a volume without snapshots. */
-    public VolumeView(
-            VolumeRow volume,
-            List<ExtentRow> extents,
-            Map<MirrorId, LocationRow> locations,
-            Map<ServerId, ServerRow> servers) {
-        this(volume, extents, locations, servers, List.of(), List.of(), false);
-    }
-
     /** Copies the collections. */
     public VolumeView {
         extents = List.copyOf(extents);

@@ -42,11 +42,7 @@ sealed interface GroupInfo {
             List<RaftPeer> peers,
             LogIndexes log,
             Set<RaftPeerId> hears)
-            implements GroupInfo {
-        Member(RaftPeerId id, boolean leads, List<RaftPeer> peers, LogIndexes log) {
-            this(id, leads, peers, log, Set.of());
-        }
-    }
+            implements GroupInfo {}
 
     /**
      * How far a peer's log reaches.

@@ -14,6 +14,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ class IdleCostTest {
         for (int n = 1; n <= SERVERS; n++) {
             for (Query query :
                     List.of(
-                            new Query.Heartbeat(server(n), 1),
+                            new Query.Heartbeat(server(n), 1, ServerReport.NONE),
                             new Query.ListNeglected(server(n)),
                             new Query.ListReplanned(server(n)),
                             new Query.ListMirrors(server(n), 0, 0, false),
@@ -74,7 +75,7 @@ class IdleCostTest {
 
     private static long rowsOfHeartbeat(Catalog catalog) {
         CountedTables tables = new CountedTables(catalog.tables());
-        Reader.answer(tables.view(), GROUP, new Query.Heartbeat(server(1), 1));
+        Reader.answer(tables.view(), GROUP, new Query.Heartbeat(server(1), 1, ServerReport.NONE));
         return tables.rows();
     }
 

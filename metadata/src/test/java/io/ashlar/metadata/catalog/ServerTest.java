@@ -17,6 +17,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerState;
 import java.util.List;
 import java.util.UUID;
@@ -107,7 +108,7 @@ class ServerTest extends CatalogFixture {
     }
 
     private Answer.Heard heard(int n, long nonce) {
-        return (Answer.Heard) catalog.ask(new Query.Heartbeat(server(n), nonce));
+        return (Answer.Heard) catalog.ask(new Query.Heartbeat(server(n), nonce, ServerReport.NONE));
     }
 
     @Test

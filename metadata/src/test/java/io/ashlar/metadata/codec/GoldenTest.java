@@ -34,6 +34,7 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.proto.Events;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -79,9 +80,17 @@ class GoldenTest {
                         .toList());
     }
 
+    private static byte[] bytes(Event event) {
+        return EventCodec.encode(event).toByteArray();
+    }
+
+    private static Event event(ByteBuffer entry) {
+        return BatchCodec.events(entry).getFirst().event();
+    }
+
     @Test
     void eventsKeepTheirBytes() throws IOException {
-        check("events", Samples.events(), EventCodec::toBytes, EventCodec::fromBytes);
+        check("events", Samples.events(), GoldenTest::bytes, GoldenTest::event);
     }
 
     @Test
@@ -107,9 +116,9 @@ class GoldenTest {
                         "",
                         Optional.of(new RewriteProgress.Checkpoint(2, 5)));
         Event event = new Event.RewriteUpdated(new VolumeId(1), new UUID(1, 2), progress, 3);
-        byte[] bytes = EventCodec.toBytes(event);
+        byte[] bytes = bytes(event);
         assertTrue(HexFormat.of().formatHex(bytes).contains("3a0408021005"));
-        assertEquals(event, EventCodec.fromBytes(ByteBuffer.wrap(bytes)));
+        assertEquals(event, event(ByteBuffer.wrap(bytes)));
     }
 
     private static <T> void checkRow(String hex, Class<T> type, T row) {
@@ -282,8 +291,7 @@ class GoldenTest {
         // Field 999, of length 0: a kind that this version does not know.
         byte[] later = HexFormat.of().parseHex("ba3e00");
         StorageException e =
-                assertThrows(
-                        StorageException.class, () -> EventCodec.fromBytes(ByteBuffer.wrap(later)));
+                assertThrows(StorageException.class, () -> event(ByteBuffer.wrap(later)));
         assertEquals(ErrorCode.WRONG_VERSION, e.code());
     }
 
@@ -293,7 +301,7 @@ class GoldenTest {
         Event event =
                 new Event.DeletionConfigured(
                         new DeletionSettings(Optional.empty(), false, /* explicit= */ true));
-        String bare = HexFormat.of().formatHex(EventCodec.toBytes(event));
+        String bare = HexFormat.of().formatHex(bytes(event));
         assertEquals(
                 "a00601a26a%02x%s".formatted(bare.length() / 2, bare),
                 HexFormat.of().formatHex(EventCodec.toBytes(new Stamped(event, 1))));
@@ -322,10 +330,10 @@ class GoldenTest {
     @Test
     void refusesAnEventCutShortAnywhere() {
         for (Event event : Samples.events()) {
-            byte[] bytes = EventCodec.toBytes(event);
+            byte[] bytes = bytes(event);
             for (int cut = 0; cut < bytes.length; cut++) {
                 ByteBuffer part = ByteBuffer.wrap(bytes, 0, cut);
-                assertThrows(StorageException.class, () -> EventCodec.fromBytes(part));
+                assertThrows(StorageException.class, () -> event(part));
             }
         }
     }
@@ -335,7 +343,8 @@ class GoldenTest {
         Stamped event = new Stamped(new Event.ServerDraining(new ServerId("a"), false), 0);
         byte[] entry = BatchCodec.ofEvents(List.of(event, event));
         assertEquals("aa060562030a0161".repeat(2), HexFormat.of().formatHex(entry));
-        assertThrows(StorageException.class, () -> EventCodec.fromBytes(ByteBuffer.wrap(entry)));
+        assertThrows(
+                StorageException.class, () -> EventCodec.decode(Events.Event.parseFrom(entry)));
 
         Command command = new Command.DeleteVolume("a", false);
         byte[] call = BatchCodec.ofCommands(List.of(command, command));

@@ -282,7 +282,10 @@ public final class Samples {
                     VOLUME_ROW,
                     List.of(EXTENT_ROW),
                     Map.of(MIRROR, LOCATION_ROW),
-                    Map.of(SERVER, SERVER_ROW));
+                    Map.of(SERVER, SERVER_ROW),
+                    List.of(),
+                    List.of(),
+                    false);
 
     private static final Answer.Handover HANDOVER =
             new Answer.Handover(VOLUME, 9, SERVER, new ServerId("server-2"));
@@ -1080,7 +1083,7 @@ public final class Samples {
                 new Ask.Of(new Query.ListServers()),
                 new Ask.Of(new Query.ListMirrors(SERVER)),
                 new Ask.Of(new Query.ShowStatus()),
-                new Ask.Of(new Query.Heartbeat(SERVER, -9)),
+                new Ask.Of(new Query.Heartbeat(SERVER, -9, ServerReport.NONE)),
                 new Ask.Decide(new Command.DeleteVolume("db", false)),
                 new Ask.Locate(),
                 new Ask.Of(new Query.ListNeglected(SERVER)),

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,8 @@ class GroupGrowthTest {
                         Group.peerId(other),
                         false,
                         List.of(Group.peer(other)),
-                        new GroupInfo.LogIndexes(9, 9));
+                        new GroupInfo.LogIndexes(9, 9),
+                        Set.of());
         for (GroupInfo unfit : List.of(GroupInfo.BUSY, new GroupInfo.Empty(false), former)) {
             assertEquals(List.of(), last.additions(addresses.subList(0, 1), Map.of(other, unfit)));
         }

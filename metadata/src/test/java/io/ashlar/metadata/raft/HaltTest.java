@@ -12,6 +12,7 @@ import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.raft.machine.CatalogStateMachine;
 import io.ashlar.metadata.raft.machine.Leadership;
 import io.ashlar.metadata.raft.storage.CheckpointStorage;
@@ -133,7 +134,7 @@ class HaltTest {
         machine.getLifeCycle().startAndTransition(() -> {});
         machine.pause();
         Event event = new Event.ClusterFormed(Cluster.ID, 0);
-        machine.applyTransaction(entry(machine, EventCodec.toBytes(event))).join();
+        machine.applyTransaction(entry(machine, EventCodec.toBytes(new Stamped(event, 0)))).join();
         assertEquals(List.of(), List.copyOf(halts));
         machine.close();
     }
@@ -164,7 +165,7 @@ class HaltTest {
         checkpoints.open(directory);
         machine.tables().rebuild(Optional.empty());
         Event event = new Event.ClusterFormed(Cluster.ID, 0);
-        machine.applyTransaction(entry(machine, EventCodec.toBytes(event))).join();
+        machine.applyTransaction(entry(machine, EventCodec.toBytes(new Stamped(event, 0)))).join();
         machine.tables().checkpoint(new Applied(1, 7), directory.resolve("flushed"));
         rot(directory.resolve("tables"));
         if (read) {

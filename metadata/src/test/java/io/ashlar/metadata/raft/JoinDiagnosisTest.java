@@ -9,6 +9,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,8 @@ class JoinDiagnosisTest {
                 Group.peerId(self),
                 leads,
                 List.copyOf(Group.of(List.of(peers)).getPeers()),
-                new GroupInfo.LogIndexes(7, 7));
+                new GroupInfo.LogIndexes(7, 7),
+                Set.of());
     }
 
     private boolean isIn(GroupInfo peerInfo, long seconds) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.metadata.raft.protocol.Group;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftPeer;
@@ -68,6 +69,6 @@ class PeerSurveyTest {
     private static GroupInfo member(HostPort address, boolean leads) {
         List<RaftPeer> peers = List.copyOf(Group.of(ALL).getPeers());
         return new GroupInfo.Member(
-                Group.peerId(address), leads, peers, new GroupInfo.LogIndexes(7, 7));
+                Group.peerId(address), leads, peers, new GroupInfo.LogIndexes(7, 7), Set.of());
     }
 }

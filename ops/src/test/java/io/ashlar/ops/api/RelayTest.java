@@ -145,7 +145,7 @@ class RelayTest {
                         new Query.ListTokens(),
                         new Query.ListRemotes(),
                         new Query.CopyTables(UUID.randomUUID(), 0),
-                        new Query.Heartbeat(new ServerId("server-1"), 1))) {
+                        new Query.Heartbeat(new ServerId("server-1"), 1, ServerReport.NONE))) {
             assertRejected(ErrorCode.DENIED, admin.ask(query));
         }
     }

@@ -308,7 +308,15 @@ class RewriteTargetTest {
     /** The tables show this many losses from the first flush on. */
     private void completeAnExtent(long losses) {
         ExtentRow extent = view.extents().getFirst().withHistory(List.of(), losses);
-        VolumeView later = new VolumeView(view.volume(), List.of(extent), Map.of(), Map.of());
+        VolumeView later =
+                new VolumeView(
+                        view.volume(),
+                        List.of(extent),
+                        Map.of(),
+                        Map.of(),
+                        List.of(),
+                        List.of(),
+                        false);
         target.useCheckpoints(() -> flushes.get() == 0 ? view : later);
         for (long at = 0; at < 16 * MIB; at += MIB) {
             target.write(at, new byte[MIB], 0, MIB);

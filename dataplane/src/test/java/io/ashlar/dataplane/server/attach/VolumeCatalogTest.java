@@ -91,7 +91,9 @@ final class VolumeCatalogTest {
                     Publications.NONE.with("node", false, true).with("nqn.host", false, true);
             VolumeRow row =
                     volume(4, "guarded", RequiredAuthentication.with(shared, "nqn.host", true, 3));
-            return new Answer.Volume(new VolumeView(row, List.of(), Map.of(), Map.of()));
+            return new Answer.Volume(
+                    new VolumeView(
+                            row, List.of(), Map.of(), Map.of(), List.of(), List.of(), false));
         }
         return ((Query.ListVolumes) query).selection().after().isEmpty()
                 ? new Answer.Volumes(

@@ -22,6 +22,7 @@ import io.ashlar.metadata.catalog.Reachability;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.NvmeConnection;
+import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,7 +89,7 @@ class PathReportsTest {
 
     /** Empty while the leader does not know all connections. */
     private Optional<Collection<NvmeConnection>> known() {
-        leader.heard(new Query.Heartbeat(SELF.server(), SELF.nonce()));
+        leader.heard(new Query.Heartbeat(SELF.server(), SELF.nonce(), ServerReport.NONE));
         return leader.reports(catalog.tables()).values().stream()
                 .flatMap(report -> report.load().paths().stream())
                 .flatMap(paths -> paths.connections().values().stream())

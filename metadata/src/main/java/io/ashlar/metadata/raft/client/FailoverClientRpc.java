@@ -55,17 +55,10 @@ public final class FailoverClientRpc implements RaftClientRpc {
     private final Optional<SeenLogMarks> seen;
     private volatile boolean closed;
 
-    /** Creates a transport that calls {@code beforeSend} before each attempt. */
-    public FailoverClientRpc(
-            ClientId client,
-            RaftProperties properties,
-            Optional<TlsFiles> tls,
-            Runnable beforeSend,
-            Optional<SeenLogMarks> seen) {
-        this(client, properties, tls, beforeSend, List::of, seen);
-    }
-
-    /** Creates a transport that also tries the {@code listed} peers after a failed attempt. */
+    /**
+     * Creates a transport that calls {@code beforeSend} before each attempt, and also tries the
+     * {@code listed} peers after a failed one.
+     */
     public FailoverClientRpc(
             ClientId client,
             RaftProperties properties,

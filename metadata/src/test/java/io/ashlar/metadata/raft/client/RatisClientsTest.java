@@ -35,6 +35,7 @@ class RatisClientsTest {
                         ClientSettings.properties(),
                         Optional.empty(),
                         () -> {},
+                        List::of,
                         Optional.empty())) {
             var clients = new RatisClients(id, List.of(leader), transport, RetryPolicies.noRetry());
             transport.addRaftPeers(

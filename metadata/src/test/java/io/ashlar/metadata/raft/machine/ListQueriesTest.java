@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.raft.protocol.ClientSettings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +76,8 @@ class ListQueriesTest {
     @Test
     void sessionAndTakeoverQueriesAreNotQueued() {
         assertTrue(ListQueries.accepts(new Query.ListVolumes()));
-        assertFalse(ListQueries.accepts(new Query.Heartbeat(new ServerId("s"), 1)));
+        assertFalse(
+                ListQueries.accepts(new Query.Heartbeat(new ServerId("s"), 1, ServerReport.NONE)));
         assertFalse(ListQueries.accepts(new Query.ShowVolume("v")));
         assertFalse(ListQueries.accepts(new Query.ListServers()));
     }

@@ -94,7 +94,7 @@ public final class SparseExport implements VolumeDirectory, AttachedVolume, Auto
                 new VolumeRow(
                         ID, "db", SIZE, EXTENT_BYTES, extents, new VolumePolicy(1, 1), Lease.NEVER);
         return new SnapshotSource(
-                new VolumeView(volume, List.of(), Map.of(), Map.of()),
+                new VolumeView(volume, List.of(), Map.of(), Map.of(), List.of(), List.of(), false),
                 new SnapshotRow(
                         new SnapshotId(1),
                         ID,
