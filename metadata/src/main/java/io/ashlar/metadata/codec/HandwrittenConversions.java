@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
-import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
@@ -30,7 +29,6 @@ import io.ashlar.metadata.proto.ReplicationRows;
 import io.ashlar.metadata.proto.Requests;
 import io.ashlar.metadata.proto.Rows;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -86,10 +84,6 @@ final class HandwrittenConversions {
                     Rows.ExtentCut.class,
                     ExtentCodec::encode,
                     ExtentCodec::decode);
-        }
-        if (type == ClusterSettings.class) {
-            return of(
-                    ClusterSettings.class, Rows.Settings.class, RowCodec::encode, RowCodec::decode);
         }
         if (type == Publications.Publication.class) {
             return of(
@@ -191,11 +185,11 @@ final class HandwrittenConversions {
             return of(ErrorCode.class, Integer.class, ErrorCode::number, ErrorCode::ofNumber);
         }
         if (type == VolumeState.class) {
-            return of(
+            return indexed(
                     VolumeState.class,
-                    Integer.class,
-                    VolumeState::number,
-                    HandwrittenConversions::state);
+                    "state of a volume",
+                    1,
+                    List.of(VolumeState.HEALTHY, VolumeState.DEGRADED, VolumeState.UNAVAILABLE));
         }
         if (type == MirrorMove.Reason.class) {
             // A reason that only a later version knows is treated as an operator's request.
@@ -213,12 +207,14 @@ final class HandwrittenConversions {
             return indexed(
                     Role.class,
                     "role",
+                    0,
                     List.of(Role.VIEWER, Role.VOLUMES, Role.ADMIN, Role.REPLICATION));
         }
         if (type == OperationRow.State.class) {
             return indexed(
                     OperationRow.State.class,
                     "state of an operation",
+                    0,
                     List.of(
                             OperationRow.State.RUNNING,
                             OperationRow.State.SUCCEEDED,
@@ -228,6 +224,7 @@ final class HandwrittenConversions {
             return indexed(
                     RequestResult.Kind.class,
                     "result",
+                    0,
                     List.of(
                             RequestResult.Kind.DONE,
                             RequestResult.Kind.VOLUME,
@@ -239,19 +236,13 @@ final class HandwrittenConversions {
         return Optional.empty();
     }
 
-    /** A constant's number is its index in the list. */
-    private static <E> Optional<Conversion> indexed(Class<E> type, String what, List<E> constants) {
+    /** The constants have consecutive numbers, from {@code first} on. */
+    private static <E> Optional<Conversion> indexed(
+            Class<E> type, String what, int first, List<E> constants) {
         return of(
                 type,
                 Integer.class,
-                constants::indexOf,
-                number -> Parsing.constant(constants, number, what));
-    }
-
-    private static VolumeState state(int number) {
-        return Arrays.stream(VolumeState.values())
-                .filter(state -> state.number() == number)
-                .findFirst()
-                .orElseThrow(() -> Parsing.unknownKind("state of a volume"));
+                constant -> first + constants.indexOf(constant),
+                number -> Parsing.constant(constants, number - first, what));
     }
 }

@@ -34,6 +34,7 @@ final class IrregularFields {
     static String name(RecordComponent component) {
         return switch (key(component)) {
             case "ClusterRow.balancerEnabled" -> "BalancerDisabled";
+            case "ClusterSettings.repairAfter" -> "RepairAfterNanos";
             case "Heard.sessionTerm" -> "SessionTermNanos";
             case "HostKeyStatus.changes" -> "HostKeyChanges";
             case "HostKeyStatus.unreadable" -> "UnreadableHostKeys";
@@ -98,6 +99,13 @@ final class IrregularFields {
             case "ClusterRow.balancerEnabled" ->
                     Optional.of(
                             Conversion.of(Boolean.class, Boolean.class, on -> !on, off -> !off));
+            case "ClusterSettings.repairAfter" ->
+                    Optional.of(
+                            Conversion.of(
+                                    Duration.class,
+                                    Long.class,
+                                    Duration::toNanos,
+                                    IrregularFields::repairDelay));
             case "Heard.sessionTerm" ->
                     Optional.of(
                             Conversion.of(
@@ -121,6 +129,10 @@ final class IrregularFields {
                                     OptionalLong::of));
             default -> Optional.empty();
         };
+    }
+
+    private static Duration repairDelay(long nanos) {
+        return nanos == 0 ? ClusterSettings.DEFAULT.repairAfter() : Duration.ofNanos(nanos);
     }
 
     /** A cluster event of a later version is still shown. */

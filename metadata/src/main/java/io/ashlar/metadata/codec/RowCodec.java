@@ -1,11 +1,9 @@
 package io.ashlar.metadata.codec;
 
-import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.ExtentCuts;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.proto.Rows;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
@@ -61,20 +59,5 @@ final class RowCodec {
         return p.getCutsCount() == 1 && p.getOmittedCuts() > 0
                 ? row.taken(ExtentCuts.abridged(row.cuts().getFirst(), 1 + p.getOmittedCuts()))
                 : row;
-    }
-
-    static Rows.Settings encode(ClusterSettings settings) {
-        return Rows.Settings.newBuilder()
-                .setCopyBytesPerSecond(settings.copyBytesPerSecond())
-                .setRepairAfterNanos(settings.repairAfter().toNanos())
-                .build();
-    }
-
-    static ClusterSettings decode(Rows.Settings p) {
-        return new ClusterSettings(
-                p.getCopyBytesPerSecond(),
-                p.getRepairAfterNanos() == 0
-                        ? ClusterSettings.DEFAULT.repairAfter()
-                        : Duration.ofNanos(p.getRepairAfterNanos()));
     }
 }
