@@ -43,7 +43,7 @@ final class BackupContent implements RewriteContent {
         this.source =
                 new RewriteSource(
                         RewriteSource.Kind.RESTORE,
-                        backup.volume() + "@" + backup.name(),
+                        backup.fullName(),
                         Backups.version(backup),
                         0,
                         recordedLocation(store),

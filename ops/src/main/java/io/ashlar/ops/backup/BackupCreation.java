@@ -80,10 +80,15 @@ public final class BackupCreation {
 
     /** Backs up the snapshot {@code VOLUME@NAME}, or a volume's current content. */
     public Backup create(Backups backups, String target, boolean full) {
-        SaveOperation operation = full ? backups::createFull : backups::create;
+        SaveOperation operation = creation(backups, full);
         return SnapshotName.of(target)
                 .map(given -> save(operation, target, given.snapshot(), () -> {}))
                 .orElseGet(() -> saveCurrent(operation, target));
+    }
+
+    private static SaveOperation creation(Backups backups, boolean full) {
+        return (cluster, source, name, progress) ->
+                backups.create(cluster, source, name, full, progress);
     }
 
     /** Backs up a volume's current content, and repairs its earlier backups with that data. */
@@ -112,7 +117,7 @@ public final class BackupCreation {
                 .noneMatch(row -> row.name().equals(temporary.snapshot()))) {
             take(temporary);
         }
-        return saveAndDelete(full ? backups::createFull : backups::create, temporary, name);
+        return saveAndDelete(creation(backups, full), temporary, name);
     }
 
     /** Backs up a snapshot, unless the store has the backup of this very snapshot. */

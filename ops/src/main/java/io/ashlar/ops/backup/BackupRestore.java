@@ -336,7 +336,7 @@ public final class BackupRestore {
                 new TransferReport(
                         "restored",
                         target,
-                        backup.volume() + "@" + backup.name(),
+                        backup.fullName(),
                         "backup",
                         backup.data(),
                         (System.nanoTime() - startNanos) / 1e9,

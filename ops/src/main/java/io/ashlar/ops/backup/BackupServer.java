@@ -78,9 +78,7 @@ public final class BackupServer {
                                     TlsMode.OFF)));
             String uri =
                     tcp.map(address -> tcpUri(address, server)).orElseGet(() -> socketUri(path));
-            ready.accept(
-                    new BackupServerReport(
-                            backup.volume() + "@" + backup.name(), uri, backup.size()));
+            ready.accept(new BackupServerReport(backup.fullName(), uri, backup.size()));
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -133,7 +133,7 @@ public final class ClaimBackups {
                 own.stream()
                         .map(LabelledBackup::backup)
                         .filter(backup ->
-                                backup.name().equals(name) || fullName(backup).equals(name))
+                                backup.name().equals(name) || backup.fullName().equals(name))
                         .toList();
         if (named.isEmpty()) {
             throw new StorageException(
@@ -149,14 +149,10 @@ public final class ClaimBackups {
                                     claim,
                                     name,
                                     named.stream()
-                                            .map(ClaimBackups::fullName)
+                                            .map(Backup::fullName)
                                             .collect(Collectors.joining(", "))));
         }
         return named.getFirst();
-    }
-
-    private static String fullName(Backup backup) {
-        return backup.volume() + "@" + backup.name();
     }
 
     /**
@@ -189,7 +185,7 @@ public final class ClaimBackups {
                                     claim,
                                     candidates.stream()
                                             .limit(MAX_NAMED)
-                                            .map(each -> fullName(each.backup()))
+                                            .map(each -> each.backup().fullName())
                                             .collect(Collectors.joining(", "))));
         }
         if (!newest.backup().cluster().equals(cluster)

@@ -58,7 +58,7 @@ public final class StoreRestore {
                 } else {
                     Backup backup = plan.backupOf(volume);
                     restore.accept(backup);
-                    restored.add(volume + "@" + backup.name());
+                    restored.add(backup.fullName());
                 }
             } catch (StorageException e) {
                 if (Thread.currentThread().isInterrupted()) {

@@ -40,7 +40,7 @@ final class StoreDestination implements Destination {
     public String save(SnapshotSource source, DoubleConsumer progress) {
         backups.requireOwnCluster(cluster, source.volume().volume().name());
         String name = Backups.nameAt(Instant.ofEpochMilli(source.snapshot().atMillis()));
-        Backup made = backups.create(cluster, source, name, progress);
+        Backup made = backups.create(cluster, source, name, /* full= */ false, progress);
         saved.add(made);
         return made.name();
     }

@@ -45,6 +45,7 @@ public final class SnapshotDiff {
             source.changes(
                     since,
                     named.orElse(source.snapshot()).sizeBytes(), // a mark has no size
+                    0,
                     run ->
                             runs.add(
                                     new SnapshotDiffReport.Run(

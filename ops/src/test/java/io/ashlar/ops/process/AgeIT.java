@@ -167,7 +167,13 @@ class AgeIT {
             clients.add(volume ->
                     cycle(
                             volume,
-                            () -> backups.create(id, exports.source(volume + "@s"), "b", _ -> {})));
+                            () ->
+                                    backups.create(
+                                            id,
+                                            exports.source(volume + "@s"),
+                                            "b",
+                                            false,
+                                            _ -> {})));
         }
         return clients;
     }

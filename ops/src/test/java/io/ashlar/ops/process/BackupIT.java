@@ -130,7 +130,7 @@ class BackupIT {
             BulkExport export = cluster.export(List.of("server-1"), "db@first");
             SnapshotRow small = view.snapshots().getFirst().withSize(4 << 20);
             ClusterId id = ((Answer.Status) metadata.ask(new Query.ShowStatus())).cluster();
-            backups.create(id, new SnapshotSource(view, small, export), "first", _ -> {});
+            backups.create(id, new SnapshotSource(view, small, export), "first", false, _ -> {});
         }
         io("db", "write -P 3 5M 4k", "discard 6M 1M", "flush");
 

@@ -20,7 +20,6 @@ import io.ashlar.ops.backup.BackupLists;
 import io.ashlar.ops.backup.BackupPruneReport;
 import io.ashlar.ops.backup.BackupReleaseReport;
 import io.ashlar.ops.backup.BackupRestore;
-import io.ashlar.ops.backup.BackupRetentionReport;
 import io.ashlar.ops.backup.BackupServer;
 import io.ashlar.ops.backup.BackupTablesReport;
 import io.ashlar.ops.backup.BackupsReport;
@@ -36,7 +35,6 @@ import io.ashlar.ops.backup.store.BackupOwner;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.Hold;
-import io.ashlar.ops.backup.store.PruneResult;
 import io.ashlar.ops.cli.config.TrustedNetworkOption;
 import io.ashlar.ops.cli.session.BackgroundCommand;
 import io.ashlar.ops.cli.session.Confirmation;
@@ -294,8 +292,7 @@ public final class BackupCommands {
                     if (instant) {
                         String volume = to.orElse(backup.volume());
                         restore.instantly(volume, Optional.empty(), 0, options);
-                        return SourceStartReport.since(
-                                startNanos, volume, backup.volume() + "@" + backup.name());
+                        return SourceStartReport.since(startNanos, volume, backup.fullName());
                     }
                     return toFile.isPresent()
                             ? restore.toFile(toFile.get(), overwrite)
@@ -536,17 +533,19 @@ public final class BackupCommands {
         run(
                 store,
                 backups -> {
-                    PruneResult result =
-                            backups.applyRetention(
+                    Backups.Pruned pruned =
+                            backups.prune(
                                     volume,
                                     retention,
                                     normalized(cluster).or(this::namedCluster),
                                     dryRun,
                                     BackgroundCommand::workBegins);
-                    Backups.Pruned pruned = result.pruned();
-                    return new BackupRetentionReport(
-                            new BackupPruneReport(volume, pruned.deleted(), pruned.bytes(), dryRun),
-                            BackupLists.rows(result.held()));
+                    return new BackupPruneReport(
+                            volume,
+                            pruned.deleted(),
+                            pruned.bytes(),
+                            dryRun,
+                            BackupLists.rows(pruned.held()));
                 });
     }
 

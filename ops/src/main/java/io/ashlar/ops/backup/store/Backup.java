@@ -1,6 +1,7 @@
 package io.ashlar.ops.backup.store;
 
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.Objects;
 
@@ -47,6 +48,11 @@ public record Backup(
         cluster = Objects.requireNonNullElse(cluster, "");
     }
 
+    /** Returns {@code VOLUME@NAME}. */
+    public String fullName() {
+        return volume + "@" + name;
+    }
+
     /**
      * Whether this backup can be the base of an incremental backup of the given snapshot. The
      * clusters must match, because volume ids, snapshot ids and write positions are unique only
@@ -62,19 +68,6 @@ public record Backup(
 
     /** Returns a copy of this description with a different location for the block map. */
     Backup at(Place place) {
-        return new Backup(
-                format,
-                cluster,
-                volume,
-                volumeId,
-                name,
-                snapshotId,
-                atMillis,
-                size,
-                data,
-                sent,
-                mark,
-                encrypted,
-                place);
+        return Copy.of(Backup.class, this).with(Backup::map, place).build();
     }
 }

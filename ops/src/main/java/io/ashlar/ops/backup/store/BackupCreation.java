@@ -209,9 +209,9 @@ final class BackupCreation {
                         savedBytes,
                         source.blockBytes(),
                         source.labels(),
-                        source.owner().word(),
+                        source.details().owner().word(),
                         source.settings().orElse(null),
-                        source.schedule().orElse(null),
+                        source.details().schedule().orElse(null),
                         snapshot.group().map(group -> group.first().value()).orElse(0L),
                         snapshot.group().map(SnapshotGroup::size).orElse(1)));
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * What a new backup records that its volume's row does not contain.
  *
  * @param schedule empty for a manual backup
- * @param known empty if the cluster was not asked
+ * @param known empty if the cluster was not asked, so that only snapshot ids can reveal a rollback
  * @param identity the identity that the volume has adopted from another
  */
 public record BackupDetails(

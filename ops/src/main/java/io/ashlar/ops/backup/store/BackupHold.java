@@ -148,7 +148,7 @@ public final class BackupHold implements AutoCloseable {
             if (!heartbeats.isShutdown()) {
                 store.warn(
                         "cannot send a heartbeat for the hold on backup '%s': %s"
-                                .formatted(name(), e.getMessage()));
+                                .formatted(backup.fullName(), e.getMessage()));
             }
         }
     }
@@ -160,7 +160,7 @@ public final class BackupHold implements AutoCloseable {
     public Optional<String> warning() {
         return notHeldBecause.map(reason ->
                 "backup '%s' is not held (%s): it could be deleted before the restore is finished"
-                        .formatted(name(), reason));
+                        .formatted(backup.fullName(), reason));
     }
 
     /**
@@ -175,7 +175,7 @@ public final class BackupHold implements AutoCloseable {
                         store.warn(
                                 "cannot release the hold on backup '%s' (%s): run %s"
                                         .formatted(
-                                                name(),
+                                                backup.fullName(),
                                                 e.getMessage(),
                                                 store.environment().releaseCommand(id))));
     }
@@ -232,9 +232,5 @@ public final class BackupHold implements AutoCloseable {
 
     private static StorageException interrupted() {
         return new StorageException(ErrorCode.UNAVAILABLE, "interrupted");
-    }
-
-    private String name() {
-        return backup.volume() + "@" + backup.name();
     }
 }

@@ -90,8 +90,7 @@ final class BackupReader {
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.NOT_FOUND,
-                                "backup '%s@%s' was deleted meanwhile"
-                                        .formatted(backup.volume(), backup.name())));
+                                "backup '" + backup.fullName() + "' was deleted meanwhile"));
     }
 
     /** Reads a backup's description from the store again; empty if the backup was deleted. */

@@ -35,18 +35,8 @@ interface BackupSource {
         return Map.of();
     }
 
-    default BackupOwner owner() {
-        return BackupOwner.OPERATOR;
-    }
-
-    /** Empty if nothing is known, so that only snapshot ids can reveal a rollback. */
-    default Optional<KnownBackups> known() {
-        return Optional.empty();
-    }
-
-    /** Empty for a manual backup. */
-    default Optional<BackupDetails.Schedule> schedule() {
-        return Optional.empty();
+    default BackupDetails details() {
+        return BackupDetails.NONE;
     }
 
     /** The volume's other settings. */
@@ -61,7 +51,7 @@ interface BackupSource {
 
     /**
      * Reports the ranges that have changed since an earlier snapshot; see {@link
-     * SnapshotSource#changes(SnapshotMark, long, Consumer)}.
+     * SnapshotSource#changes}.
      */
     void changes(SnapshotMark since, long earlierBytes, Consumer<SnapshotSource.Changed> use);
 

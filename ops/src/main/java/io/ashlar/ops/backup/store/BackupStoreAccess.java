@@ -102,10 +102,7 @@ public record BackupStoreAccess(String location, String keySource) {
                 .or(() ->
                         StoreReference.kit(keySource)
                                 .map(kit -> open(RecoveryKit.read(Path.of(kit)), uncached)))
-                .orElseGet(() ->
-                        uncached
-                                ? Backups.openUncached(location, key)
-                                : Backups.open(location, key))
+                .orElseGet(() -> Backups.open(location, key, Optional.empty(), uncached))
                 .withOptions(StoreReference.options(location, keySource));
     }
 

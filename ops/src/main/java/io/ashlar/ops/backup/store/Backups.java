@@ -15,7 +15,6 @@ import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSettings;
-import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.source.SourceImage;
 import java.net.URI;
 import java.nio.file.Path;
@@ -32,6 +31,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -53,8 +53,9 @@ public final class Backups implements AutoCloseable {
      *
      * @param deleted the names of the deleted backups
      * @param bytes the space that was freed
+     * @param held the holds on the expired backups that were not deleted
      */
-    public record Pruned(List<String> deleted, long bytes) {}
+    public record Pruned(List<String> deleted, long bytes, List<Hold> held) {}
 
     /**
      * A backup whose root (the object that describes it) is damaged, so that only its name is
@@ -74,10 +75,6 @@ public final class Backups implements AutoCloseable {
     private final Optional<BackupKey> key;
     private final Compression compression;
     private final Environment environment;
-
-    Backups(ObjectStore objects, Optional<BackupKey> key, Compression compression) {
-        this(objects, key, compression, Environment.system());
-    }
 
     Backups(
             ObjectStore objects,
@@ -108,7 +105,7 @@ public final class Backups implements AutoCloseable {
         return open(store.location(), store.backupKey(), Optional.of(store.bucket()), uncached);
     }
 
-    private static Backups open(
+    static Backups open(
             String location,
             Optional<BackupKey> key,
             Optional<BucketSettings> bucket,
@@ -128,11 +125,6 @@ public final class Backups implements AutoCloseable {
                 key,
                 compression,
                 Environment.system().withOptions(StoreReference.options(location, "")));
-    }
-
-    /** Opens a store so that no read is answered from this machine's page cache. */
-    public static Backups openUncached(String location, Optional<BackupKey> key) {
-        return open(location, key, Optional.empty(), true);
     }
 
     private static ObjectStore openObjects(
@@ -158,9 +150,8 @@ public final class Backups implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "'"
-                            + location
-                            + "' is not a valid store address: use a directory or s3://BUCKET/PREFIX",
+                    "'%s' is not a valid store address: use a directory or s3://BUCKET/PREFIX"
+                            .formatted(location),
                     e);
         }
     }
@@ -170,7 +161,7 @@ public final class Backups implements AutoCloseable {
      * logging them.
      */
     public Backups warningTo(Consumer<String> warnings) {
-        return new Backups(objects, key, compression, environment.warningTo(warnings));
+        return with(environment.warningTo(warnings));
     }
 
     /**
@@ -181,11 +172,7 @@ public final class Backups implements AutoCloseable {
      * @param job an id of the job that is unique across clusters
      */
     public Backups forJob(String job, long epoch) {
-        return new Backups(
-                objects,
-                key,
-                compression,
-                environment.with(environment.owner().forJob(job, epoch)));
+        return with(environment.with(environment.owner().forJob(job, epoch)));
     }
 
     /** The usual name of a backup that is made at this time. */
@@ -194,8 +181,12 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Returns a view of this store that has these options in the commands of its messages. */
-    public Backups withOptions(String options) {
-        return new Backups(objects, key, compression, environment.withOptions(options));
+    Backups withOptions(String options) {
+        return with(environment.withOptions(options));
+    }
+
+    private Backups with(Environment other) {
+        return new Backups(objects, key, compression, other);
     }
 
     /** Returns the marker that this store has if it is registered with this key. */
@@ -303,15 +294,6 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Returns the logical block size of the volume that a backup was made of.
-     *
-     * @throws StorageException {@code NOT_FOUND} if the backup was deleted
-     */
-    public int blockBytes(Backup backup) {
-        return current(backup).extension().blockBytes();
-    }
-
-    /**
      * What a backup records of its volume, besides the data.
      *
      * @param settings only compression before release 0.3.0, whose backups also have no schedules
@@ -395,17 +377,16 @@ public final class Backups implements AutoCloseable {
      * backup, even if that was a backup of an earlier snapshot.
      *
      * @param cluster the cluster that has the snapshot
+     * @param full whether to send all data, and share none with earlier backups
      * @param progress receives the completed fraction, from 0 to 1
      */
     public Backup create(
-            ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress) {
-        return create(new ClusterSnapshot(cluster, source), name, false, progress);
-    }
-
-    /** Backs up a snapshot in full: it sends all data, and shares none with earlier backups. */
-    public Backup createFull(
-            ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress) {
-        return create(new ClusterSnapshot(cluster, source), name, true, progress);
+            ClusterId cluster,
+            SnapshotSource source,
+            String name,
+            boolean full,
+            DoubleConsumer progress) {
+        return create(new ClusterSnapshot(cluster, source), name, full, progress);
     }
 
     Backup create(BackupSource source, String name, boolean full, DoubleConsumer progress) {
@@ -452,21 +433,6 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    /**
-     * Writes a backup to a volume of at least its size. Bytes beyond the backup's size become
-     * zeros.
-     *
-     * @param zeroed whether the volume has never been written
-     */
-    public void restore(Backup backup, BulkClient volume, boolean zeroed, DoubleConsumer progress) {
-        if (!zeroed) {
-            // Fail before zeroing if the map is unreadable.
-            store(backup.volume()).map(current(backup).backup());
-            volume.zero(0, volume.bytes());
-        }
-        restoreTo(backup, RestoreTarget.of(volume), false, progress);
-    }
-
     /** Returns how much data a restore of a backup writes to each extent of a volume. */
     public ExtentBytes sizeIn(VolumeRow volume, Backup backup) {
         return BackupSize.of(store(backup.volume()), backup, volume);
@@ -501,35 +467,19 @@ public final class Backups implements AutoCloseable {
                 .toList();
     }
 
-    /** Keeps the newest {@code keep} backups of each volume that has had this name. */
-    public Pruned prune(String volume, int keep) {
-        return prune(volume, BackupTask.Keep.newest(keep), Optional.empty(), false);
-    }
-
     /**
      * Deletes the expired backups, and the packs that are no longer referenced. If several volumes
      * have had this name, the retention applies to each of them separately. An expired backup that
-     * is held is kept, with a warning.
+     * is held is kept.
      *
      * @param cluster the id of the cluster whose backups to prune; required if the store has
      *     backups of this name from several clusters
      * @param dryRun whether to only report what would be deleted
+     * @param accepted runs when the pruning can no longer be refused
      * @throws StorageException {@code WRONG_CLUSTER} if it is unclear which cluster's backups to
      *     prune
      */
     public Pruned prune(
-            String volume, BackupTask.Keep retention, Optional<String> cluster, boolean dryRun) {
-        return warnOfHolds(applyRetention(volume, retention, cluster, dryRun));
-    }
-
-    /** Prunes like {@code prune}, but returns the holds on expired backups instead of warning. */
-    public PruneResult applyRetention(
-            String volume, BackupTask.Keep retention, Optional<String> cluster, boolean dryRun) {
-        return applyRetention(volume, retention, cluster, dryRun, () -> {});
-    }
-
-    /** Also runs {@code accepted} when the pruning can no longer be refused. */
-    public PruneResult applyRetention(
             String volume,
             BackupTask.Keep retention,
             Optional<String> cluster,
@@ -554,25 +504,13 @@ public final class Backups implements AutoCloseable {
      */
     public Pruned pruneAfter(Backup made, BackupTask.Keep retention, Set<Long> schedules) {
         Root last = current(made);
-        return warnOfHolds(
-                new Pruning(storeToChange(made.volume()))
-                        .prune(
-                                retention,
-                                roots ->
-                                        Expiry.scopeAfter(
-                                                last, roots.of(last.identity()), schedules),
-                                Set.of(made.name()),
-                                false,
-                                () -> {}));
-    }
-
-    private Pruned warnOfHolds(PruneResult result) {
-        for (Hold hold : result.held()) {
-            environment
-                    .warnings()
-                    .accept("an expired backup is kept: " + hold.description(environment));
-        }
-        return result.pruned();
+        VolumeStore store = storeToChange(made.volume());
+        Function<Roots, List<Root>> scope =
+                roots -> Expiry.scopeAfter(last, roots.of(last.identity()), schedules);
+        Pruned pruned =
+                new Pruning(store).prune(retention, scope, Set.of(made.name()), false, () -> {});
+        pruned.held().forEach(hold -> store.warn("an expired backup is kept: " + describe(hold)));
+        return pruned;
     }
 
     /**

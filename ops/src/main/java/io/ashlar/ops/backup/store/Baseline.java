@@ -84,7 +84,8 @@ final class Baseline {
                                 .toList());
         this.trusted =
                 checkpoint.filter(start ->
-                        source.known()
+                        source.details()
+                                .known()
                                 .map(cluster -> cluster.hasSnapshotOf(start.root.backup()))
                                 .orElse(true));
     }
@@ -95,7 +96,8 @@ final class Baseline {
 
     /** Counts the backups of one timeline up to the last one that the cluster knows. */
     private int countKnown(List<Root> roots) {
-        return source.known()
+        return source.details()
+                .known()
                 .map(known ->
                         (int)
                                 roots.reversed().stream()

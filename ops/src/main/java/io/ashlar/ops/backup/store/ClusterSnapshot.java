@@ -32,18 +32,8 @@ record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements Back
     }
 
     @Override
-    public BackupOwner owner() {
-        return source.details().owner();
-    }
-
-    @Override
-    public Optional<BackupDetails.Schedule> schedule() {
-        return source.details().schedule();
-    }
-
-    @Override
-    public Optional<KnownBackups> known() {
-        return source.details().known();
+    public BackupDetails details() {
+        return source.details();
     }
 
     @Override

@@ -86,14 +86,10 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    /** Opens a directory so that a request fails if the file system hangs. */
-    static ObjectStore open(Path root, FileRequests.Limits limits) {
-        return open(root, limits, _ -> {});
-    }
-
     /**
-     * Like {@link #open(Path, FileRequests.Limits)}, with an action on each file that is to be
-     * read.
+     * Opens a directory so that a request fails if the file system hangs.
+     *
+     * @param beforeRead an action on each file that is to be read
      */
     static ObjectStore open(Path root, FileRequests.Limits limits, Consumer<Path> beforeRead) {
         return new InterceptedStore(

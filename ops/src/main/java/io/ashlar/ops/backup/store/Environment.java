@@ -28,16 +28,6 @@ record Environment(
         String storeOptions) {
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
 
-    /** Creates the environment of a store without a location. */
-    Environment(
-            int packBytes,
-            Supplier<ExecutorService> threads,
-            InstantSource clock,
-            LockOwner owner,
-            Consumer<String> warnings) {
-        this(packBytes, threads, clock, owner, warnings, "");
-    }
-
     /** The environment of this process. Warnings are logged. */
     static Environment system() {
         return new Environment(
@@ -45,7 +35,8 @@ record Environment(
                 Executors::newVirtualThreadPerTaskExecutor,
                 InstantSource.system(),
                 LockOwner.thisProcess(),
-                warning -> LOG.warn("{}", warning));
+                warning -> LOG.warn("{}", warning),
+                "");
     }
 
     Environment with(LockOwner other) {

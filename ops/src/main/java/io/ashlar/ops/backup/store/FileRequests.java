@@ -110,16 +110,7 @@ final class FileRequests implements InterceptedStore.Interceptor {
     }
 
     @Override
-    public <T> T read(Supplier<T> work) {
-        return run(false, work);
-    }
-
-    @Override
-    public <T> T change(Supplier<T> work) {
-        return run(true, work);
-    }
-
-    private <T> T run(boolean changes, Supplier<T> work) {
+    public <T> T run(boolean changes, Supplier<T> work) {
         try {
             if (Thread.interrupted()) {
                 throw new InterruptedException();

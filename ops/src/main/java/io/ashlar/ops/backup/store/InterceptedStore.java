@@ -9,9 +9,15 @@ import java.util.function.Supplier;
 final class InterceptedStore implements ObjectStore {
     /** Runs the requests. */
     interface Interceptor {
-        <T> T read(Supplier<T> request);
+        <T> T run(boolean changes, Supplier<T> request);
 
-        <T> T change(Supplier<T> request);
+        default <T> T read(Supplier<T> request) {
+            return run(false, request);
+        }
+
+        default <T> T change(Supplier<T> request) {
+            return run(true, request);
+        }
     }
 
     private final Interceptor interceptor;

@@ -21,7 +21,10 @@ final class Leaf {
     /** The number of blocks in a part, which makes 128 MiB. */
     static final int BLOCKS = 32768;
 
-    /** The most blocks of a chunk. */
+    /**
+     * The most blocks of a chunk (256 KiB). That is large enough to compress well, and small enough
+     * to fetch when only one of its blocks is needed.
+     */
     static final int CHUNK_BLOCKS = 64;
 
     static final long BYTES = (long) BLOCKS * Blocks.SIZE;

@@ -23,12 +23,6 @@ final class MapUpdate implements AutoCloseable {
         void saved(int part, Leaf leaf, int endBlock);
     }
 
-    /**
-     * The number of blocks in a chunk (256 KiB). That is large enough to compress well, and small
-     * enough to fetch when only one of its blocks is needed.
-     */
-    private static final int CHUNK_BLOCKS = 64;
-
     private static final int CHUNKS_IN_FLIGHT = 48;
     private static final int LEAVES_IN_FLIGHT = 8;
 
@@ -134,7 +128,7 @@ final class MapUpdate implements AutoCloseable {
 
     private void upload(Work work) {
         List<Span> chunk = new ArrayList<>();
-        int free = CHUNK_BLOCKS;
+        int free = Leaf.CHUNK_BLOCKS;
         for (Span span : Span.of(work.upload)) {
             int first = span.first();
             int end = first + span.count();
@@ -146,7 +140,7 @@ final class MapUpdate implements AutoCloseable {
                 if (free == 0) {
                     upload(work, List.copyOf(chunk));
                     chunk.clear();
-                    free = CHUNK_BLOCKS;
+                    free = Leaf.CHUNK_BLOCKS;
                 }
             }
         }

@@ -37,7 +37,7 @@ final class Pruning {
      * @param spared the names of backups that are kept even if they have expired
      * @param accepted runs when every check has passed, and only the work on the packs remains
      */
-    PruneResult prune(
+    Backups.Pruned prune(
             BackupTask.Keep retention,
             Function<Roots, List<Root>> scope,
             Set<String> spared,
@@ -58,7 +58,7 @@ final class Pruning {
             Plan plan = plan(roots, retention, scope, spared);
             accepted.run();
             long bytes = new Garbage(store, roots, Set.copyOf(plan.delete)).bytes();
-            return new PruneResult(new Backups.Pruned(plan.delete, bytes), plan.held);
+            return new Backups.Pruned(plan.delete, bytes, plan.held);
         }
         try (VolumeLock lock = VolumeLock.take(store)) {
             Roots roots = Roots.read(store);
@@ -67,7 +67,7 @@ final class Pruning {
             plan.delete.forEach(name -> held.addAll(holds.deleteUnlessHeld(lock, name)));
             List<String> deleted = without(plan.delete, held);
             long bytes = freeAndRepack(lock, roots, deleted, accepted);
-            return new PruneResult(new Backups.Pruned(deleted, bytes), List.copyOf(held));
+            return new Backups.Pruned(deleted, bytes, List.copyOf(held));
         } finally {
             StoredPacks.markUnreadable(store);
         }
@@ -168,8 +168,7 @@ final class Pruning {
             }
             requireNone(holds.on(name));
             requireNone(holds.deleteUnlessHeld(lock, name));
-            return new Backups.Pruned(
-                    List.of(name), freed(roots, deleteGarbage(lock, roots, List.of(name))));
+            return free(lock, roots, List.of(name));
         }
     }
 
@@ -193,16 +192,16 @@ final class Pruning {
             List<String> checkpoints = NewPacks.listByCommands(store, store.checkpoints());
             lock.check();
             checkpoints.forEach(store.objects()::delete);
-            return new Backups.Pruned(
-                    List.of(), freed(roots, deleteGarbage(lock, roots, List.of())));
+            return free(lock, roots, List.of());
         }
     }
 
-    private long freed(Roots roots, Garbage garbage) {
+    private Backups.Pruned free(VolumeLock lock, Roots roots, List<String> deleted) {
+        Garbage garbage = deleteGarbage(lock, roots, deleted);
         if (!garbage.unreadable().isEmpty()) {
             store.warn(spaceNotFreed(roots, garbage));
         }
-        return garbage.bytes();
+        return new Backups.Pruned(deleted, garbage.bytes(), List.of());
     }
 
     private String spaceNotFreed(Roots roots, Garbage garbage) {

@@ -141,7 +141,7 @@ public final class RestoreDrill {
                 throw new Damaged(
                         "backup '%s' is damaged: %s%s"
                                 .formatted(
-                                        name(backup),
+                                        backup.fullName(),
                                         damage.getFirst(),
                                         damage.size() > 1 ? " (and more)" : ""));
             }
@@ -153,7 +153,7 @@ public final class RestoreDrill {
             throw new StorageException(
                     ErrorCode.CONFLICT,
                     "backup '%s' has %s bytes of data, but its restore wrote %s"
-                            .formatted(name(backup), backup.data(), written.bytes()));
+                            .formatted(backup.fullName(), backup.data(), written.bytes()));
         }
         written.firstDifference(read)
                 .ifPresent(offset -> {
@@ -161,14 +161,10 @@ public final class RestoreDrill {
                             ErrorCode.CONFLICT,
                             "the volume that was restored from backup '%s' differs from it between the offsets %s and %s"
                                     .formatted(
-                                            name(backup),
+                                            backup.fullName(),
                                             offset,
                                             Math.min(backup.size(), offset + Leaf.BYTES)));
                 });
-    }
-
-    private static String name(Backup backup) {
-        return backup.volume() + "@" + backup.name();
     }
 
     /** Keeps an error of the temporary volume from being taken for damage in the store. */

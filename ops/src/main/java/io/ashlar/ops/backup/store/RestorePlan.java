@@ -215,6 +215,6 @@ public final class RestorePlan {
     }
 
     private static String name(Root root) {
-        return root.backup().volume() + "@" + root.name();
+        return root.backup().fullName();
     }
 }

@@ -1,7 +1,5 @@
 package io.ashlar.ops.backup.store;
 
-import io.ashlar.ops.attach.BulkClient;
-
 /**
  * The destination of a restore, such as a volume or an image file. It must read as zeros before the
  * restore starts, because only allocated blocks are written. Thread-safe.
@@ -36,19 +34,4 @@ public interface RestoreTarget {
 
     /** Makes all writes durable. */
     void flush();
-
-    /** Returns a target that writes to a volume. The volume must be new or zeroed. */
-    static RestoreTarget of(BulkClient volume) {
-        return new RestoreTarget() {
-            @Override
-            public void write(long offset, byte[] data, int from, int count) {
-                volume.write(offset, data, from, count);
-            }
-
-            @Override
-            public void flush() {
-                volume.flush();
-            }
-        };
-    }
 }

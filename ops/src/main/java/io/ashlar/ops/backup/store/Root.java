@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.ops.backup.store.BackupDetails.Schedule;
 import io.ashlar.ops.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -56,7 +57,7 @@ record Root(Backup backup, Extension extension) {
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> labels,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String owner,
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SavedVolume volume,
-            @JsonInclude(JsonInclude.Include.NON_NULL) BackupDetails.@Nullable Schedule schedule,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Schedule schedule,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long group,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int groupSize) {
         static final Extension NONE =
@@ -134,7 +135,7 @@ record Root(Backup backup, Extension extension) {
                         .anyMatch(schedule -> schedule.shared() && !schedule.store().isEmpty());
     }
 
-    Optional<BackupDetails.Schedule> schedule() {
+    Optional<Schedule> schedule() {
         return Optional.ofNullable(extension.schedule);
     }
 

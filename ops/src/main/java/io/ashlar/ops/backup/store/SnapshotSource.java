@@ -15,8 +15,14 @@ import java.util.function.Consumer;
 /**
  * Reads a snapshot through NBD from any server. Allocated and changed ranges come from block status
  * queries; only {@link #open} reads data.
+ *
+ * @param volume the snapshot's volume, as the mapping tables describe it
+ * @param snapshot the row of a completed snapshot
+ * @param export the snapshot's NBD export
+ * @param details what a backup of it records
  */
-public final class SnapshotSource {
+public record SnapshotSource(
+        VolumeView volume, SnapshotRow snapshot, BulkExport export, BackupDetails details) {
 
     /**
      * A range of bytes that has changed.
@@ -38,45 +44,14 @@ public final class SnapshotSource {
         }
     }
 
-    private final VolumeView view;
-    private final SnapshotRow snapshot;
-    private final BulkExport export;
-    private final BackupDetails details;
-
-    /**
-     * Creates a source for a completed snapshot.
-     *
-     * @param export the snapshot's NBD export
-     */
-    public SnapshotSource(VolumeView view, SnapshotRow snapshot, BulkExport export) {
-        this(view, snapshot, export, BackupDetails.NONE);
-    }
-
-    private SnapshotSource(
-            VolumeView view, SnapshotRow snapshot, BulkExport export, BackupDetails details) {
-        this.view = view;
-        this.snapshot = snapshot;
-        this.export = export;
-        this.details = details;
+    /** Creates a source without details. */
+    public SnapshotSource(VolumeView volume, SnapshotRow snapshot, BulkExport export) {
+        this(volume, snapshot, export, BackupDetails.NONE);
     }
 
     /** Returns a source whose backup records these details. */
     public SnapshotSource with(BackupDetails recorded) {
-        return new SnapshotSource(view, snapshot, export, recorded);
-    }
-
-    BackupDetails details() {
-        return details;
-    }
-
-    /** The snapshot's volume, as the mapping tables describe it. */
-    public VolumeView volume() {
-        return view;
-    }
-
-    /** The snapshot's row in the mapping tables. */
-    public SnapshotRow snapshot() {
-        return snapshot;
+        return new SnapshotSource(volume, snapshot, export, recorded);
     }
 
     /** The snapshot's export name, {@code VOLUME@NAME}. */
@@ -91,10 +66,6 @@ public final class SnapshotSource {
             listing.list(0, listing.bytes(), () -> !found.isEmpty(), found::add);
             return !found.isEmpty();
         }
-    }
-
-    BulkExport export() {
-        return export;
     }
 
     /** Connects a client that reads the snapshot's data. */
@@ -114,16 +85,6 @@ public final class SnapshotSource {
         try (RangeListing listing = RangeListing.data(export)) {
             listing.list(from, end, () -> false, use);
         }
-    }
-
-    /** Reports, in order, the allocated ranges from a block-aligned offset on. */
-    public void allocated(long from, Consumer<Changed> use) {
-        list(Optional.empty(), from, () -> false, use);
-    }
-
-    /** Reports, in order, the ranges that have changed since an earlier snapshot. */
-    public void changes(SnapshotMark since, Consumer<Changed> use) {
-        list(Optional.of(since), 0, () -> false, use);
     }
 
     /**
@@ -150,7 +111,7 @@ public final class SnapshotSource {
             long end,
             BooleanSupplier enough,
             Consumer<Changed> use) {
-        long extentBytes = view.volume().extentBytes();
+        long extentBytes = volume.volume().extentBytes();
         long at = from;
         while (at < end && (at == from || !enough.getAsBoolean())) {
             int first = (int) (at / extentBytes);
@@ -168,16 +129,11 @@ public final class SnapshotSource {
     }
 
     /**
-     * Reports, in order, the ranges that have changed since an earlier snapshot of size {@code
-     * earlierBytes}. All data beyond that size counts as changed, regardless of when it was
-     * written. The reason is that earlier releases recorded too small a size if the volume grew
-     * while the snapshot was being taken.
+     * Reports, in order and from a block-aligned offset on, the ranges that have changed since an
+     * earlier snapshot of size {@code earlierBytes}. All data beyond that size counts as changed,
+     * regardless of when it was written. The reason is that earlier releases recorded too small a
+     * size if the volume grew while the snapshot was being taken.
      */
-    public void changes(SnapshotMark since, long earlierBytes, Consumer<Changed> use) {
-        changes(since, earlierBytes, 0, use);
-    }
-
-    /** Like {@link #changes(SnapshotMark, long, Consumer)}, from a block-aligned offset on. */
     public void changes(SnapshotMark since, long earlierBytes, long from, Consumer<Changed> use) {
         Joined joined = new Joined(use);
         unmergedChanges(since, earlierBytes, from, joined::add);
@@ -189,7 +145,7 @@ public final class SnapshotSource {
      */
     void unmergedChanges(SnapshotMark since, long earlierBytes, long from, Consumer<Changed> use) {
         // Extents that the mark does not name count as changed anyway.
-        long marked = (since.first() + since.places().size()) * view.volume().extentBytes();
+        long marked = (since.first() + since.places().size()) * volume.volume().extentBytes();
         long end = Math.min(snapshot.sizeBytes(), marked);
         long start =
                 earlierBytes < end

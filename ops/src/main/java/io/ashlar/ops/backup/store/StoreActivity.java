@@ -42,16 +42,7 @@ public final class StoreActivity implements InterceptedStore.Interceptor {
     }
 
     @Override
-    public <T> T read(Supplier<T> request) {
-        return run(request);
-    }
-
-    @Override
-    public <T> T change(Supplier<T> request) {
-        return run(request);
-    }
-
-    private <T> T run(Supplier<T> request) {
+    public <T> T run(boolean changes, Supplier<T> request) {
         started();
         try {
             return request.get();

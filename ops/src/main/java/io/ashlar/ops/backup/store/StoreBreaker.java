@@ -54,16 +54,6 @@ final class StoreBreaker implements InterceptedStore.Interceptor {
         this.timing = timing;
     }
 
-    @Override
-    public <T> T read(Supplier<T> request) {
-        return run(false, request);
-    }
-
-    @Override
-    public <T> T change(Supplier<T> request) {
-        return run(true, request);
-    }
-
     /** Whether any request is refused. */
     synchronized boolean isOpen() {
         return refuses(true);
@@ -73,7 +63,8 @@ final class StoreBreaker implements InterceptedStore.Interceptor {
         return refusesReads || (changes && refusesChanges);
     }
 
-    private <T> T run(boolean changes, Supplier<T> request) {
+    @Override
+    public <T> T run(boolean changes, Supplier<T> request) {
         admit(changes);
         long startNanos = System.nanoTime();
         try {

@@ -42,14 +42,6 @@ final class Verification {
     }
 
     /**
-     * Verifies one backup, and describes its damaged or missing objects. The list is empty if the
-     * backup can be restored.
-     */
-    List<String> run(Backup backup) {
-        return run(List.of(backup)).getFirst().damage();
-    }
-
-    /**
      * Verifies backups, and returns their results in the same order. It throws if the store as a
      * whole fails.
      */
@@ -57,7 +49,7 @@ final class Verification {
         return run(backups, _ -> true, _ -> true);
     }
 
-    /** Like {@link #run(Backup)}, but skips the leaves and chunks that another backup also uses. */
+    /** Describes the damage of a backup, except in the leaves and chunks that another one uses. */
     List<String> runExceptShared(Backup backup, Backup other) {
         Set<Place> shared = leaves(backup);
         shared.retainAll(leaves(other));

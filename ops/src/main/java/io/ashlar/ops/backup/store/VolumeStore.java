@@ -29,11 +29,6 @@ final class VolumeStore {
     private final Set<String> unreadablePacks = ConcurrentHashMap.newKeySet();
 
     VolumeStore(
-            ObjectStore objects, String volume, Optional<BackupKey> key, Compression compression) {
-        this(objects, volume, key, compression, Environment.system());
-    }
-
-    VolumeStore(
             ObjectStore objects,
             String volume,
             Optional<BackupKey> key,

@@ -23,6 +23,7 @@ import io.ashlar.ops.snapshot.VolumeExports;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -55,7 +56,7 @@ public final class SnapshotMetadata {
                         request.getStartingOffset(),
                         request.getMaxResults(),
                         responses);
-        source.allocated(batches.firstBlockOffset(), batches::add);
+        source.list(Optional.empty(), batches.firstBlockOffset(), () -> false, batches::add);
         checkStillExists(name, source);
         batches.finish();
     }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -175,7 +176,7 @@ class BackupImageTest {
         model.create("b");
         try (SourceImage image = open("b", true)) {
             String before = model.packOf("b", 0, 63);
-            model.backups().prune(ModelVolume.NAME, 1);
+            prune(model.backups(), ModelVolume.NAME, 1);
             assertNotEquals(before, model.packOf("b", 0, 63));
             assertReads(image, "b", 0, 256);
         }

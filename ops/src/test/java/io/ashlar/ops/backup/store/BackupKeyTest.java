@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -107,7 +108,7 @@ class BackupKeyTest {
         }
         BackupKey exposed = key(secret, "rw-r--r--");
         assertFails("world-readable", () -> model.create(with(exposed), "tuesday"));
-        assertFails("world-readable", () -> with(exposed).prune("db", 1));
+        assertFails("world-readable", () -> prune(with(exposed), "db", 1));
         assertEquals(1, with(exposed).list(Optional.empty()).size());
         assertTrue(exposed.warnings().getFirst().contains("chmod 600"));
     }

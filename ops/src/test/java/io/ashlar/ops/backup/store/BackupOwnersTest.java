@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.metadata.model.BackupTask;
@@ -51,7 +52,7 @@ class BackupOwnersTest {
                     .write(store, store.root(name));
         }
 
-        assertEquals(List.of("o1"), model.backups().prune(ModelVolume.NAME, 1).deleted());
+        assertEquals(List.of("o1"), prune(model.backups(), ModelVolume.NAME, 1).deleted());
     }
 
     @Test
@@ -132,7 +133,7 @@ class BackupOwnersTest {
         Stream.of("o1", "o2", "o3").forEach(name -> create(name, BackupOwner.OPERATOR));
         Stream.of("s1", "s2", "s3").forEach(name -> create(name, BackupOwner.UNKNOWN));
 
-        assertEquals(List.of("o1", "s1"), model.backups().prune(ModelVolume.NAME, 2).deleted());
+        assertEquals(List.of("o1", "s1"), prune(model.backups(), ModelVolume.NAME, 2).deleted());
         model.assertRestores("o2", "o3", "s2", "s3");
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -175,7 +176,7 @@ class BackupPromisesTest {
                             model.create(
                                     model.backups(failingAt(9, ErrorCode.UNAVAILABLE)),
                                     "interrupted"));
-            model.backups().prune("db", 1);
+            prune(model.backups(), "db", 1);
             model.volume.write(1, 3, 1).trim(1, 10, 2).trim(1, 600, 5).trim(0, 0, 1).write(2, 0, 1);
             assertEquals(640 - 8 * 64 - 5 + 2, blocks(model.create("tuesday")));
             model.assertRestores("monday", "tuesday");
@@ -210,7 +211,7 @@ class BackupPromisesTest {
                             () -> {
                                 store.deleteAll(store.names("/lock"));
                                 model.backups().create(tuesday, "tuesday", true, _ -> {});
-                                model.backups().prune("db", 1);
+                                prune(model.backups(), "db", 1);
                             });
             assertFails(
                     ErrorCode.CONFLICT,
@@ -240,14 +241,15 @@ class BackupPromisesTest {
                                     Executors::newVirtualThreadPerTaskExecutor,
                                     store,
                                     ModelBackups.ANONYMOUS,
-                                    _ -> {}));
+                                    _ -> {},
+                                    ""));
             Random random = new Random(5);
             for (int day = 0; day < 30; day++) {
                 model.volume
                         .write(random.nextInt(2), random.nextInt(300), 1 + random.nextInt(200))
                         .trim(random.nextInt(2), random.nextInt(300), random.nextInt(200));
                 Backup backup = model.create(concurrent, "day-" + day);
-                concurrent.prune("db", 2);
+                prune(concurrent, "db", 2);
                 ModelVolume.Restored restored = new ModelVolume.Restored();
                 concurrent.restoreTo(backup, restored, false, _ -> {});
                 assertEquals(model.content(backup.name()), restored.content());
@@ -268,7 +270,7 @@ class BackupPromisesTest {
                                 false,
                                 _ -> {});
             }
-            assertEquals(List.of("empty-1"), model.backups().prune("db", 2).deleted());
+            assertEquals(List.of("empty-1"), prune(model.backups(), "db", 2).deleted());
             assertEquals(List.of("monday", "empty-2", "empty-3"), model.names());
             model.assertRestores("monday");
         }
@@ -282,7 +284,7 @@ class BackupPromisesTest {
             assertFails(
                     ErrorCode.WRONG_CLUSTER,
                     "another cluster",
-                    () -> backups.prune("db", one, Optional.of(other.toString()), false));
+                    () -> backups.prune("db", one, Optional.of(other.toString()), false, () -> {}));
             assertFails(
                     ErrorCode.WRONG_CLUSTER,
                     "another cluster",
@@ -292,10 +294,11 @@ class BackupPromisesTest {
                 backups.create(
                         model.snapshot(name, foreign, store.instant()), name, false, _ -> {});
             }
-            assertFails(ErrorCode.WRONG_CLUSTER, "several clusters", () -> backups.prune("db", 1));
+            assertFails(ErrorCode.WRONG_CLUSTER, "several clusters", () -> prune(backups, "db", 1));
             assertEquals(
                     List.of("other-1"),
-                    backups.prune("db", one, Optional.of(other.toString()), false).deleted());
+                    backups.prune("db", one, Optional.of(other.toString()), false, () -> {})
+                            .deleted());
             model.assertRestores("monday", "tuesday");
         }
 
@@ -310,7 +313,8 @@ class BackupPromisesTest {
                             "future",
                             false,
                             _ -> {});
-            assertFails(ErrorCode.INVALID, "clocks is wrong", () -> model.backups().prune("db", 1));
+            assertFails(
+                    ErrorCode.INVALID, "clocks is wrong", () -> prune(model.backups(), "db", 1));
             model.create("wednesday");
             assertFails(
                     ErrorCode.INVALID,
@@ -321,8 +325,9 @@ class BackupPromisesTest {
                                             "db",
                                             new BackupTask.Keep(0, 0, 1, 0, 0),
                                             Optional.empty(),
-                                            false));
-            assertEquals(List.of("monday", "future"), model.backups().prune("db", 1).deleted());
+                                            false,
+                                            () -> {}));
+            assertEquals(List.of("monday", "future"), prune(model.backups(), "db", 1).deleted());
         }
 
         @Test
@@ -342,7 +347,7 @@ class BackupPromisesTest {
                             false,
                             _ -> {});
             model.backups().create(old, "old", false, _ -> {});
-            model.backups().prune("db", 1);
+            prune(model.backups(), "db", 1);
             assertEquals(List.of("newest"), model.names());
         }
 
@@ -358,7 +363,7 @@ class BackupPromisesTest {
             assertFails(
                     ErrorCode.CORRUPT,
                     "a backup of volume 'db'",
-                    () -> plain.backups().prune("copy", 1));
+                    () -> prune(plain.backups(), "copy", 1));
             assertEquals(packs, plain.store.names("/packs/"));
         }
 
@@ -375,7 +380,7 @@ class BackupPromisesTest {
                                     : super.read(name);
                         }
                     };
-            assertFails(ErrorCode.UNAVAILABLE, "proxy", () -> model.backups(proxy).prune("db", 5));
+            assertFails(ErrorCode.UNAVAILABLE, "proxy", () -> prune(model.backups(proxy), "db", 5));
             model.assertRestores("monday");
         }
 
@@ -416,7 +421,7 @@ class BackupPromisesTest {
         void inFavourOfADamagedBackup() {
             model.create("tuesday");
             store.delete(model.packOf("tuesday", 0, 70));
-            assertEquals(List.of(), model.backups().prune("db", 1).deleted());
+            assertEquals(List.of(), prune(model.backups(), "db", 1).deleted());
             model.assertRestores("monday");
         }
 
@@ -426,7 +431,7 @@ class BackupPromisesTest {
             model.volume.write(1, 0, 1);
             model.create("wednesday");
             store.flip(model.packOf("wednesday", 1, 0), 100);
-            assertEquals(List.of("monday"), model.backups().prune("db", 1).deleted());
+            assertEquals(List.of("monday"), prune(model.backups(), "db", 1).deleted());
             model.assertRestores("tuesday");
             assertTrue(model.warnings.getLast().contains("'db@wednesday' is damaged"));
             model.create("thursday");
@@ -439,7 +444,7 @@ class BackupPromisesTest {
             model.volume.write(1, 0, 1);
             model.create("wednesday");
             store.flip(model.packOf("tuesday", 0, 70), 100);
-            assertEquals(List.of(), model.backups().prune("db", 1).deleted());
+            assertEquals(List.of(), prune(model.backups(), "db", 1).deleted());
             model.assertRestores("monday");
         }
 
@@ -455,7 +460,7 @@ class BackupPromisesTest {
                             return super.read(name, offset, length);
                         }
                     };
-            assertEquals(List.of("monday"), model.backups(view).prune("db", 1).deleted());
+            assertEquals(List.of("monday"), prune(model.backups(view), "db", 1).deleted());
         }
 
         @Test
@@ -471,7 +476,7 @@ class BackupPromisesTest {
                                 false,
                                 _ -> {});
             }
-            model.backups().prune("db", 1);
+            prune(model.backups(), "db", 1);
             assertEquals(List.of("tuesday", "thursday"), model.names());
             model.assertRestores("tuesday");
         }
@@ -494,7 +499,7 @@ class BackupPromisesTest {
             assertFails(
                     ErrorCode.CORRUPT,
                     "ashlar backup delete db@monday",
-                    () -> model.backups().prune("db", 5));
+                    () -> prune(model.backups(), "db", 5));
             store.write("db/backups/monday", root);
             model.assertRestores("monday");
             store.flip("db/backups/monday", 0);
@@ -506,7 +511,7 @@ class BackupPromisesTest {
         void whenNoRootIsListed() {
             store.delete("db/backups/monday");
             List<String> before = store.names("");
-            assertFails(ErrorCode.NOT_FOUND, "no backup", () -> model.backups().prune("db", 1));
+            assertFails(ErrorCode.NOT_FOUND, "no backup", () -> prune(model.backups(), "db", 1));
             assertEquals(before, store.names(""));
         }
 
@@ -516,8 +521,13 @@ class BackupPromisesTest {
             model.create("tuesday");
             Backups.Pruned planned =
                     model.backups(model.readOnly())
-                            .prune("db", BackupTask.Keep.newest(1), Optional.empty(), true);
-            assertEquals(model.backups().prune("db", 1), planned);
+                            .prune(
+                                    "db",
+                                    BackupTask.Keep.newest(1),
+                                    Optional.empty(),
+                                    true,
+                                    () -> {});
+            assertEquals(prune(model.backups(), "db", 1), planned);
         }
     }
 
@@ -525,7 +535,7 @@ class BackupPromisesTest {
     class VerificationPassesOnlyWhatItHasRead {
         @Test
         void soItFindsDamageInEveryObjectThatABackupNeeds() {
-            model.backups().prune("db", 1);
+            prune(model.backups(), "db", 1);
             Backup backup = model.find("monday");
             List<Place> frames = new ArrayList<>(List.of(backup.map()));
             model.volumeStore()
@@ -588,7 +598,7 @@ class BackupPromisesTest {
         void butABackupThatAPruningMovedIsNotDamaged() {
             model.volume.trim(0, 1, 190);
             Backup before = model.create("tuesday");
-            model.backups().prune("db", 1);
+            prune(model.backups(), "db", 1);
             assertNotEquals(before.map(), model.find("tuesday").map());
             assertEquals(List.of(), model.backups().verify(List.of(before)).getFirst().damage());
             assertTrue(model.restores(before));
@@ -605,7 +615,7 @@ class BackupPromisesTest {
                     @Override
                     public byte[] read(String name, long offset, int length) {
                         if (name.equals(pack) && model.names().size() > 1) {
-                            model.backups().prune("db", 1);
+                            prune(model.backups(), "db", 1);
                         }
                         return super.read(name, offset, length);
                     }
@@ -699,7 +709,9 @@ class BackupPromisesTest {
         @Test
         void worksWithoutItsLabelButOnlyWithTheRightKey() {
             store.delete("db/store.json");
-            Backups keyless = new Backups(store, Optional.empty(), new PlainCompression());
+            Backups keyless =
+                    new Backups(
+                            store, Optional.empty(), new PlainCompression(), Environment.system());
             assertFails(ErrorCode.CORRUPT, "is --key right?", () -> keyless.list(Optional.empty()));
             model.assertRestores("monday");
             model.create("tuesday");
@@ -727,7 +739,7 @@ class BackupPromisesTest {
                                     : new byte[9]));
             store.write("db/packs/.unfinished-1", new byte[9]);
             model.create("tuesday");
-            model.backups().prune("db", 1);
+            prune(model.backups(), "db", 1);
             assertEquals(
                     new Backups.Listing(List.of(model.find("tuesday")), List.of()),
                     model.backups().listing(Optional.empty()));

@@ -60,7 +60,9 @@ class FileRequestsTest {
         try (HangingFile _ = new HangingFile(directory.resolve("root"))) {
             assertStalls(() ->
                     DirectoryStore.open(
-                                    directory, new FileRequests.Limits(stall, FOREVER, 3, FOREVER))
+                                    directory,
+                                    new FileRequests.Limits(stall, FOREVER, 3, FOREVER),
+                                    _ -> {})
                             .read("root"));
         }
     }
@@ -171,7 +173,7 @@ class FileRequestsTest {
     void anObjectOfSeveralChunksIsReadAsItWasWritten() {
         byte[] bytes = new byte[(3 << 20) + 5];
         new Random(1).nextBytes(bytes);
-        ObjectStore store = DirectoryStore.open(directory, FileRequests.Limits.DEFAULT);
+        ObjectStore store = DirectoryStore.open(directory, FileRequests.Limits.DEFAULT, _ -> {});
         store.write("db/pack", bytes);
 
         assertArrayEquals(bytes, store.read("db/pack"));

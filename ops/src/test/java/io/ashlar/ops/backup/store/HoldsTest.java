@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -83,7 +84,8 @@ class HoldsTest {
                         Executors::newVirtualThreadPerTaskExecutor,
                         store,
                         ModelBackups.ANONYMOUS,
-                        warnings));
+                        warnings,
+                        ""));
     }
 
     private static void assertContains(String part, String text) {
@@ -95,9 +97,9 @@ class HoldsTest {
         hold("monday").close();
         store.advance(Duration.ofDays(30));
 
-        PruneResult planned = backups.applyRetention("db", ONE, Optional.empty(), true);
-        assertEquals(planned, backups.applyRetention("db", ONE, Optional.empty(), false));
-        assertEquals(List.of("tuesday"), planned.pruned().deleted());
+        Backups.Pruned planned = backups.prune("db", ONE, Optional.empty(), true, () -> {});
+        assertEquals(planned, backups.prune("db", ONE, Optional.empty(), false, () -> {}));
+        assertEquals(List.of("tuesday"), planned.deleted());
         assertEquals(holds(), planned.held());
         backups.pruneAfter(model.find("wednesday"), ONE, Set.of(9L));
         assertContains("'db@monday' is held by " + OWNER, model.warnings.getLast());
@@ -105,15 +107,15 @@ class HoldsTest {
 
         assertEquals(planned.held(), backups.release(ID));
         assertEquals(List.of(), backups.release(ID));
-        assertEquals(List.of("monday"), backups.prune("db", 1).deleted());
+        assertEquals(List.of("monday"), prune(backups, "db", 1).deleted());
     }
 
     @Test
     void aHeldBackupCountsForRetentionLikeAnyOther() {
         hold("wednesday").close();
-        PruneResult result =
-                backups.applyRetention("db", BackupTask.Keep.newest(2), Optional.empty(), false);
-        assertEquals(List.of("monday"), result.pruned().deleted());
+        Backups.Pruned result =
+                backups.prune("db", BackupTask.Keep.newest(2), Optional.empty(), false, () -> {});
+        assertEquals(List.of("monday"), result.deleted());
         assertEquals(List.of(), result.held());
     }
 
@@ -211,14 +213,14 @@ class HoldsTest {
                 ErrorCode.UNAVAILABLE,
                 "no reply",
                 () -> model.backups(failing).delete("db", "monday"));
-        backups.prune("db", 3);
+        prune(backups, "db", 3);
         try (BackupHold hold = hold("monday")) {
             assertContains("has begun to delete it", hold.warning().orElseThrow());
-            backups.prune("db", 1);
+            prune(backups, "db", 1);
             model.assertRestores("monday");
             hold.release();
         }
-        backups.prune("db", 1);
+        prune(backups, "db", 1);
         assertEquals(List.of(), store.names("@"));
     }
 
@@ -260,7 +262,7 @@ class HoldsTest {
         try (BackupHold hold = holdThrough(full)) {
             assertEquals(Optional.empty(), hold.warning());
         }
-        assertEquals(List.of("tuesday"), model.backups(full).prune("db", 1).deleted());
+        assertEquals(List.of("tuesday"), prune(model.backups(full), "db", 1).deleted());
     }
 
     @Test
@@ -313,10 +315,10 @@ class HoldsTest {
     void aHeldBackupIsNotRepacked() {
         Backup before = model.find("wednesday");
         hold("wednesday").close();
-        backups.prune("db", 1);
+        prune(backups, "db", 1);
         assertEquals(before, model.find("wednesday"));
         backups.release(ID);
-        backups.prune("db", 1);
+        prune(backups, "db", 1);
         assertNotEquals(before, model.find("wednesday"));
     }
 
@@ -334,7 +336,7 @@ class HoldsTest {
                             FaultyStore.Fault.NONE,
                             number -> {
                                 if (number == repackAt) {
-                                    copy.backups().prune("db", 1);
+                                    prune(copy.backups(), "db", 1);
                                 }
                             });
             ModelVolume.Restored restored = new ModelVolume.Restored();
@@ -349,7 +351,7 @@ class HoldsTest {
         hold("wednesday").close();
         store.delete(model.packOf("wednesday", 1, 0));
         backups.repair(model.snapshot("repair"), "repair", _ -> {});
-        backups.prune("db", 1);
+        prune(backups, "db", 1);
         try (BackupHold resumed = backups.hold(before, ID, OWNER)) {
             assertEquals(Optional.empty(), resumed.warning());
             assertTrue(model.restores(before));
@@ -361,7 +363,7 @@ class HoldsTest {
         store.write("db/hold-tuesday@" + ID + ".heartbeat", new byte[0]);
         store.write("db/hold-notes.heartbeat", new byte[0]);
         try (BackupHold _ = hold("monday")) {
-            backups.prune("db", 1);
+            prune(backups, "db", 1);
             assertEquals(
                     List.of(OBJECT, OBJECT + ".heartbeat", "db/hold-notes.heartbeat"),
                     store.names("/hold-"));

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -51,7 +52,8 @@ final class LargeVolume implements BackupSource {
                         InlineExecutor::new,
                         InstantSource.system(),
                         ModelBackups.ANONYMOUS,
-                        System.out::println);
+                        System.out::println,
+                        "");
         try (Backups backups =
                 new Backups(
                         new OffHeapStore(Path.of(args[0])),
@@ -68,7 +70,7 @@ final class LargeVolume implements BackupSource {
                             .flatMap(checked -> checked.damage().stream())
                             .toList());
             assertEquals(7L * parts, restoredBlocks(backups, all.get(CHANGES.size() - 1)));
-            assertEquals(CHANGES.size(), backups.prune(ModelVolume.NAME, 1).deleted().size());
+            assertEquals(CHANGES.size(), prune(backups, ModelVolume.NAME, 1).deleted().size());
             Backup repacked = backups.find(ModelVolume.NAME, Optional.empty());
             assertNotEquals(all.getLast().map(), repacked.map());
             assertEquals(parts, restoredBlocks(backups, repacked));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.backup.BackupRestore;
@@ -69,7 +70,8 @@ final class ModelBackups {
     Backups backups(ObjectStore view) {
         return backups(
                 view,
-                new Environment(PACK_BYTES, InlineExecutor::new, store, ANONYMOUS, warnings::add));
+                new Environment(
+                        PACK_BYTES, InlineExecutor::new, store, ANONYMOUS, warnings::add, ""));
     }
 
     Backups backups(ObjectStore view, Environment environment) {
@@ -93,6 +95,12 @@ final class ModelBackups {
 
     Backup create(Backups backups, String name) {
         return backups.create(snapshot(name), name, false, _ -> {});
+    }
+
+    /** Keeps the newest {@code keep} backups of each volume that has had this name. */
+    static Backups.Pruned prune(Backups backups, String volume, int keep) {
+        return backups.prune(
+                volume, BackupTask.Keep.newest(keep), Optional.empty(), false, () -> {});
     }
 
     /** The readable backups, the oldest first. */
@@ -188,7 +196,8 @@ final class ModelBackups {
                 ModelVolume.NAME,
                 key,
                 new PlainCompression(),
-                new Environment(PACK_BYTES, InlineExecutor::new, store, ANONYMOUS, warnings::add));
+                new Environment(
+                        PACK_BYTES, InlineExecutor::new, store, ANONYMOUS, warnings::add, ""));
     }
 
     ObjectStore readOnly() {

@@ -133,16 +133,6 @@ final class ModelVolume {
         }
 
         @Override
-        public Optional<BackupDetails.Schedule> schedule() {
-            return schedule;
-        }
-
-        @Override
-        public Optional<KnownBackups> known() {
-            return known;
-        }
-
-        @Override
         public Optional<SavedVolume> settings() {
             return settings;
         }
@@ -158,8 +148,8 @@ final class ModelVolume {
         }
 
         @Override
-        public BackupOwner owner() {
-            return owner;
+        public BackupDetails details() {
+            return new BackupDetails(owner, schedule, known, List.of(), Optional.empty(), Map.of());
         }
 
         @Override

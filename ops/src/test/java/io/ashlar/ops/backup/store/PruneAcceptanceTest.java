@@ -37,6 +37,6 @@ class PruneAcceptanceTest {
 
     private void prune(int keep, Optional<String> cluster) {
         BackupTask.Keep retention = BackupTask.Keep.newest(keep);
-        model.backups().applyRetention("db", retention, cluster, false, () -> accepted = true);
+        model.backups().prune("db", retention, cluster, false, () -> accepted = true);
     }
 }

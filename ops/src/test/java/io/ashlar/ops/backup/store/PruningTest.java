@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -42,14 +43,16 @@ class PruningTest {
 
     @TempDir Path directory;
     private DirectoryStore objects = new DirectoryStore(Path.of("."));
-    private VolumeStore store = new VolumeStore(objects, "db", KEY, new PlainCompression());
-    private Backups backups = new Backups(objects, KEY, new PlainCompression());
+    private VolumeStore store =
+            new VolumeStore(objects, "db", KEY, new PlainCompression(), Environment.system());
+    private Backups backups =
+            new Backups(objects, KEY, new PlainCompression(), Environment.system());
 
     @BeforeEach
     void open() {
         objects = new DirectoryStore(directory);
-        store = new VolumeStore(objects, "db", KEY, new PlainCompression());
-        backups = new Backups(objects, KEY, new PlainCompression());
+        store = new VolumeStore(objects, "db", KEY, new PlainCompression(), Environment.system());
+        backups = new Backups(objects, KEY, new PlainCompression(), Environment.system());
         StoreLabel.expected(store).write(store);
     }
 
@@ -147,7 +150,7 @@ class PruningTest {
         for (int day = 1; day < 40; day++) {
             backUp(3);
             long before = stored();
-            Backups.Pruned pruned = backups.prune("db", 3);
+            Backups.Pruned pruned = prune(backups, "db", 3);
             assertEquals(before - stored(), pruned.bytes());
             List<Backup> left = backups.list(Optional.of("db"));
             checkAll(Math.min(day + 1, 3));
@@ -172,13 +175,13 @@ class PruningTest {
                         super.write(name, bytes);
                     }
                 };
-        backups = new Backups(full, KEY, new PlainCompression());
+        backups = new Backups(full, KEY, new PlainCompression(), Environment.system());
         backUp(60);
         int refused = 0;
         for (int day = 1; day < 20; day++) {
             backUp(3);
             try {
-                backups.prune("db", 3);
+                prune(backups, "db", 3);
             } catch (StorageException e) {
                 assertEquals(ErrorCode.NO_SPACE, e.code());
                 refused++;
@@ -192,7 +195,7 @@ class PruningTest {
     void aBackupWithoutChangesOutlivesThoseBeforeIt() {
         backUp(20);
         backUp(0);
-        backups.prune("db", 1);
+        prune(backups, "db", 1);
         checkAll(1);
         assertTrue(
                 Arrays.equals(volume, read(backups.find("db", Optional.empty()), new HashMap<>())));

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static io.ashlar.ops.testing.Failures.failureMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -170,7 +171,14 @@ class RestoreDrillTest {
     void aWrongKeyFailsAndIsNotDamage(String secret) {
         backUpTwice("a secret that is long enough for a store");
         assertFails(
-                "key", () -> drill(new Backups(model.store, key(secret), new PlainCompression())));
+                "key",
+                () ->
+                        drill(
+                                new Backups(
+                                        model.store,
+                                        key(secret),
+                                        new PlainCompression(),
+                                        Environment.system())));
         assertEquals(List.of(), model.store.names("damaged/"));
     }
 
@@ -231,10 +239,10 @@ class RestoreDrillTest {
                 () -> {
                     model.volume.write(0, 0, 192).write(1, 0, 64);
                     backUp();
-                    model.backups().prune(ModelVolume.NAME, 1);
+                    prune(model.backups(), ModelVolume.NAME, 1);
                 };
         assertEquals(drilled, drill());
-        assertEquals(List.of(drilled), model.backups().prune(ModelVolume.NAME, 1).deleted());
+        assertEquals(List.of(drilled), prune(model.backups(), ModelVolume.NAME, 1).deleted());
     }
 
     @Test
@@ -247,7 +255,7 @@ class RestoreDrillTest {
                     public void write(String name, byte[] bytes) {
                         if (!pruned.getAndSet(true)) {
                             backUp();
-                            model.backups().prune(ModelVolume.NAME, 1);
+                            prune(model.backups(), ModelVolume.NAME, 1);
                         }
                         super.write(name, bytes);
                     }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -92,7 +93,7 @@ class RollbackTest {
         backUp(image.write(0, 0, 1), "next");
 
         model.assertRestores("after", "next");
-        assertEquals(List.of("before", "after"), model.backups().prune("db", 1).deleted());
+        assertEquals(List.of("before", "after"), prune(model.backups(), "db", 1).deleted());
     }
 
     @Test

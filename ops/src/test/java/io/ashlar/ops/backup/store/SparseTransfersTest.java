@@ -47,14 +47,14 @@ class SparseTransfersTest implements SnapshotCopy.Target {
 
     @Test
     void changesTakeOneRequestForEachExtent() {
-        source.changes(mark, found::add);
+        source.list(Optional.of(mark), 0, () -> false, found::add);
         assertEquals(List.of(BLOCK), found);
         assertEquals(SparseExport.EXTENTS + 2, export.queries.get());
     }
 
     @Test
     void changedDataBeyondTheEarlierSizeIsListedOnce() {
-        source.changes(mark, DATA_AT, found::add);
+        source.changes(mark, DATA_AT, 0, found::add);
         assertEquals(List.of(BLOCK), found);
     }
 

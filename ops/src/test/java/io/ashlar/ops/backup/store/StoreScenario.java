@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup.store;
 
+import static io.ashlar.ops.backup.store.ModelBackups.prune;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -227,7 +228,7 @@ final class StoreScenario {
             }
             case PRUNE -> {
                 pruned = true;
-                List<String> deleted = backups.prune(ModelVolume.NAME, KEEP).deleted();
+                List<String> deleted = prune(backups, ModelVolume.NAME, KEEP).deleted();
                 yield () -> reportedDeleted.addAll(deleted);
             }
             case REPAIR -> {
@@ -283,14 +284,14 @@ final class StoreScenario {
         model.create(backups, "next");
         promised.add("next");
         pruned = true;
-        backups.prune(ModelVolume.NAME, KEEP);
+        prune(backups, ModelVolume.NAME, KEEP);
         checkBackups();
         assertEquals(List.of(), model.store.names("/lock"));
         assertEquals(List.of(), model.store.names("/checkpoints/"));
         List<Hold> holds = backups.holds(Optional.empty());
         if (!holds.isEmpty()) {
             holds.forEach(hold -> backups.release(hold.id()));
-            backups.prune(ModelVolume.NAME, KEEP);
+            prune(backups, ModelVolume.NAME, KEEP);
         }
         assertEquals(List.of(), model.store.names("/hold-"));
         assertEquals(List.of(), model.store.names("/deleting-"));

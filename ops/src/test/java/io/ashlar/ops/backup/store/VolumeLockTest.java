@@ -51,7 +51,12 @@ class VolumeLockTest {
                     }
                 };
         VolumeStore store =
-                new VolumeStore(objects, "db", Optional.empty(), new PlainCompression());
+                new VolumeStore(
+                        objects,
+                        "db",
+                        Optional.empty(),
+                        new PlainCompression(),
+                        Environment.system());
         try (VolumeLock lock = VolumeLock.take(store, Duration.ofMillis(10))) {
             assertTrue(attempts.await(1, TimeUnit.MINUTES), "no second attempt");
             lock.check();
@@ -74,7 +79,13 @@ class VolumeLockTest {
                     }
                 };
 
-        VolumeLock.take(new VolumeStore(objects, "db", Optional.empty(), new PlainCompression()))
+        VolumeLock.take(
+                        new VolumeStore(
+                                objects,
+                                "db",
+                                Optional.empty(),
+                                new PlainCompression(),
+                                Environment.system()))
                 .close();
 
         assertTrue(Thread.interrupted());
@@ -89,7 +100,12 @@ class VolumeLockTest {
         public static void main(String[] args) {
             DirectoryStore objects = new DirectoryStore(Path.of(args[0]));
             VolumeStore store =
-                    new VolumeStore(objects, "db", Optional.empty(), new PlainCompression());
+                    new VolumeStore(
+                            objects,
+                            "db",
+                            Optional.empty(),
+                            new PlainCompression(),
+                            Environment.system());
             try (VolumeLock lock = VolumeLock.take(store)) {
                 lock.check();
                 System.out.println("taken");
@@ -115,7 +131,8 @@ class VolumeLockTest {
                         new DirectoryStore(directory),
                         "db",
                         Optional.empty(),
-                        new PlainCompression());
+                        new PlainCompression(),
+                        Environment.system());
         Process holder = start("unlimited", Holder.class);
         try (BufferedReader said = holder.inputReader()) {
             awaitTaken(said);
@@ -137,7 +154,7 @@ class VolumeLockTest {
                 "db",
                 Optional.empty(),
                 new PlainCompression(),
-                new Environment(1, InlineExecutor::new, clock, owner, _ -> {}));
+                new Environment(1, InlineExecutor::new, clock, owner, _ -> {}, ""));
     }
 
     @Test
