@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.backup.store.Backup;
@@ -108,7 +109,7 @@ public final class BackupCreation {
             return made.get();
         }
         VolumeView view = cluster.volume(volume);
-        if (view.volume().labels().containsKey(RepeatableRestore.RESTORING)) {
+        if (view.volume().labels().containsKey(Labels.RESTORING)) {
             throw new StorageException(
                     ErrorCode.CONFLICT,
                     "volume '" + volume + "' is only partly restored, so it is not backed up");

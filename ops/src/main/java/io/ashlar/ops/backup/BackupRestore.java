@@ -6,8 +6,10 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteRow;
+import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumeCompression;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
@@ -29,6 +31,7 @@ import io.ashlar.ops.volume.TransferReport;
 import io.ashlar.ops.volume.VolumeDeletion;
 import io.ashlar.ops.volume.VolumeRewrite;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +42,17 @@ import java.util.function.Supplier;
 /**
  * Writes a backup to a new volume, over an existing one, or to an image file. The backup is held in
  * its store until the restore has ended.
+ *
+ * <p>The restore of a job can be run again after its process has died at any point, with the same
+ * result. A label marks a new volume from its creation until the restore is complete, so that a
+ * later attempt recognizes it.
  */
 public final class BackupRestore {
+    /**
+     * The snapshot also protects what anyone wrote to a new volume before its restore was recorded.
+     */
+    private static final OverwritePolicy GUARDED = new OverwritePolicy(false, true);
+
     private final ClusterAccess cluster;
     private final BackupStoreAccess store;
     private final Backups backups;
@@ -83,40 +95,35 @@ public final class BackupRestore {
             Supplier<Progress> newProgress,
             Consumer<String> warnings) {
         SnapshotName name = VolumeExports.parseSnapshotName(row.source().name());
+        boolean skip = row.source().skipUnreadable();
         return store.use(
                 cluster,
                 warnings,
                 backups -> {
                     Backup backup = backups.find(name.volume(), Optional.of(name.snapshot()));
-                    BackupRestore restore =
-                            new BackupRestore(
+                    return new BackupRestore(
                                     cluster,
                                     store,
                                     backups,
                                     backup,
-                                    row.source().skipUnreadable(),
+                                    skip,
                                     newProgress,
                                     warnings,
-                                    warnings);
-                    VolumeRow volume = cluster.volume(rewrite.volumeName(), row.volume()).volume();
-                    Inheritance inheritance =
-                            restore.inheritance(
-                                    restore.content.saved(),
-                                    RestoreOptions.toFinish(caller, volume));
-                    if (row.progress().undo() == RewriteProgress.Undo.DELETION) {
-                        rewrite.completeWith(() -> inheritance.complete(volume));
-                    }
-                    return restore.holding(
-                            restore.hold(row.id(), rewrite.volumeName()),
-                            row.id(),
-                            rewrite.volumeName(),
-                            () -> rewrite.finish(row, restore.content, force));
+                                    warnings)
+                            .finish(rewrite, row, caller, force);
                 });
     }
 
-    /** Releases the hold that an attempt at this request has left. */
-    void releaseHold(UUID request) {
-        RestoreHolds.release(cluster, request, content.source(), warnings);
+    private RestoreReport finish(
+            VolumeRewrite rewrite, RewriteRow row, RestoreOptions.Caller caller, boolean force) {
+        String name = rewrite.volumeName();
+        VolumeRow volume = cluster.volume(name, row.volume()).volume();
+        Inheritance inheritance = inheritance(RestoreOptions.toFinish(caller, volume));
+        if (row.progress().undo() == RewriteProgress.Undo.DELETION) {
+            rewrite.completeWith(() -> inheritance.complete(volume));
+        }
+        return holding(
+                hold(row.id(), name), row.id(), name, () -> rewrite.finish(row, content, force));
     }
 
     /** Restores to a raw image file, which needs no cluster. */
@@ -144,8 +151,7 @@ public final class BackupRestore {
         if (existing.isEmpty()) {
             return toNewVolume(name, request, backup.size(), wanted);
         }
-        Backups.Original saved = content.saved();
-        int blockBytes = wanted.blockBytes().orElse(saved.blockBytes());
+        int blockBytes = wanted.blockBytes().orElse(content.saved().blockBytes());
         VolumePolicy policy = wanted.applyTo(VolumeSettings.DEFAULT_POLICY);
         Map<String, String> labels = wanted.settings().toLabels();
         VolumeRewrite rewrite = new VolumeRewrite(cluster, existing.get(), warnings);
@@ -170,11 +176,9 @@ public final class BackupRestore {
                     "volume '%s' exists, and a restore does not change its compression, device class, strict zones or minimum number of copies: use 'ashlar volume set'"
                             .formatted(name));
         }
-        boolean isNew =
-                continuation.isPresent()
-                        || RepeatableRestore.isRestoring(request.id(), existing.get());
+        boolean isNew = continuation.isPresent() || isRestoring(request.id(), existing.get());
         if (isNew) {
-            rewrite.completeWith(() -> inheritance(saved, wanted).complete(existing.get()));
+            rewrite.completeWith(() -> inheritance(wanted).complete(existing.get()));
         }
         RestoreReport report =
                 holding(
@@ -183,9 +187,62 @@ public final class BackupRestore {
                         name,
                         () -> rewrite.run(content, request, options));
         if (!isNew) {
-            inheritance(saved, wanted).compare(existing.get());
+            inheritance(wanted).compare(existing.get());
         }
         return report;
+    }
+
+    /**
+     * Restores to a volume for a job, all of whose attempts have the same request.
+     *
+     * @return the snapshot that keeps the volume's earlier content, if any
+     */
+    public Optional<String> forJob(
+            String name, RewriteRequest request, boolean overwrite, RestoreOptions wanted) {
+        UUID id = request.id();
+        Optional<VolumeRow> existing = cluster.findVolume(name);
+        boolean restored = existing.filter(volume -> hasRestored(id, volume)).isPresent();
+        boolean restoring = existing.filter(volume -> isRestoring(id, volume)).isPresent();
+        Optional<String> kept;
+        if (restored || existing.filter(volume -> hasEnded(id, volume)).isPresent()) {
+            if (restored || restoring) {
+                inheritance(wanted).complete(existing.orElseThrow());
+            }
+            RestoreHolds.release(cluster, id, content.source(), warnings);
+            kept =
+                    request.keptSnapshot(RewriteSource.Kind.RESTORE, cluster.volume(name))
+                            .map(SnapshotName::toString);
+        } else {
+            Optional<OverwritePolicy> policy =
+                    Optional.of(GUARDED).filter(_ -> overwrite || restoring);
+            kept = toVolume(name, request, policy, wanted.markedBy(id)).transfer().before();
+        }
+        VolumeRewrite.markRestored(cluster, name, id);
+        return kept;
+    }
+
+    private boolean hasEnded(UUID request, VolumeRow volume) {
+        return new VolumeRewrite(cluster, volume, _ -> {}).hasEnded(request);
+    }
+
+    /**
+     * Restores to a new volume for a claim, of at least {@code minimumBytes}. If an earlier attempt
+     * has left a {@linkplain #isRestoring partly restored} volume, the caller must have deleted it.
+     */
+    public void forClaim(String name, UUID id, long minimumBytes, RestoreOptions wanted) {
+        toNewVolume(
+                name, RewriteRequest.ofJob(id, Instant.now()), minimumBytes, wanted.markedBy(id));
+        VolumeRewrite.markRestored(cluster, name, id);
+    }
+
+    /** Whether the request with this id has created the volume, and has not completed it. */
+    public static boolean isRestoring(UUID request, VolumeRow volume) {
+        return request.toString().equals(volume.labels().get(Labels.RESTORING));
+    }
+
+    /** Whether the request with this id has created the volume and completed it. */
+    public static boolean hasRestored(UUID request, VolumeRow volume) {
+        return request.toString().equals(volume.labels().get(Labels.RESTORED_BY));
     }
 
     /**
@@ -198,13 +255,8 @@ public final class BackupRestore {
                 .run(name, job, minimumBytes, wanted);
     }
 
-    /** Completes a new volume whose data an earlier attempt has restored. */
-    void complete(VolumeRow volume, RestoreOptions wanted) {
-        inheritance(content.saved(), wanted).complete(volume);
-    }
-
-    private Inheritance inheritance(Backups.Original saved, RestoreOptions wanted) {
-        return new Inheritance(cluster, store, backup, saved, wanted, warnings);
+    private Inheritance inheritance(RestoreOptions wanted) {
+        return new Inheritance(cluster, store, backup, content.saved(), wanted, warnings);
     }
 
     /** The command that created a volume for this backup may be repeated as it was. */
@@ -214,7 +266,7 @@ public final class BackupRestore {
                 .filter(row ->
                         row.progress().undo() == RewriteProgress.Undo.DELETION
                                 && row.source().sameContent(content.source()))
-                .map(_ -> new OverwritePolicy(false, true));
+                .map(_ -> GUARDED);
     }
 
     /**
@@ -222,18 +274,17 @@ public final class BackupRestore {
      * takes the hold first, because the volume is unprotected from its creation until its rewrite
      * starts.
      */
-    RestoreReport toNewVolume(
+    private RestoreReport toNewVolume(
             String name, RewriteRequest request, long minimumBytes, RestoreOptions wanted) {
-        Backups.Original saved = content.saved();
         RestoredVolumeCreation creation =
-                new RestoredVolumeCreation(cluster, backup, saved, wanted, warnings);
+                new RestoredVolumeCreation(cluster, backup, content.saved(), wanted, warnings);
         while (true) {
             try {
                 return createAndFill(
                         name,
                         request,
                         () -> creation.run(name, Math.max(minimumBytes, backup.size())),
-                        inheritance(saved, wanted));
+                        inheritance(wanted));
             } catch (StorageException e) {
                 if (!creation.relaxAfter(e) || cluster.findVolume(name).isPresent()) {
                     throw e;
@@ -320,13 +371,7 @@ public final class BackupRestore {
             // An earlier metadata leader ignores the id in the command.
             if (cluster.findVolume(name).filter(volume -> volume.id().equals(id)).isPresent()) {
                 VolumeDeletion.discard(
-                        cluster,
-                        new Command.DeleteVolume(
-                                        name,
-                                        /* force= */ true,
-                                        /* snapshots= */ false,
-                                        /* keepSnapshots= */ false)
-                                .expecting(id));
+                        cluster, new Command.DeleteVolume(name, /* force= */ true).expecting(id));
             }
         }
     }

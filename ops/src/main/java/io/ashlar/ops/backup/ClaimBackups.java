@@ -3,6 +3,7 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.LabelledBackup;
@@ -169,7 +170,7 @@ public final class ClaimBackups {
                         .sorted(Comparator.comparingLong(each -> -usedAt(each)))
                         .toList();
         LabelledBackup newest = candidates.getFirst();
-        if (candidates.size() > 1 && !newest.labels().containsKey(RepeatableRestore.RESTORED_BY)) {
+        if (candidates.size() > 1 && !newest.labels().containsKey(Labels.RESTORED_BY)) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "claim '%s' was created again without a restore, so its newest backup may lack the earlier data: name a backup after '@'. The last backups of its volumes are %s"

@@ -29,30 +29,13 @@ import java.util.stream.Collectors;
  * Restores a backup to a new volume that reads from it while the cluster copies it. The runner
  * holds the backup before it serves it, so no hold exists without the row that names it.
  */
-final class InstantRestore {
-    private final ClusterAccess cluster;
-    private final BackupStoreAccess store;
-    private final Backups backups;
-    private final Backup backup;
-    private final RewriteSource source;
-    private final Consumer<String> warnings;
-    private final VolumeSources sources;
-
-    InstantRestore(
-            ClusterAccess cluster,
-            BackupStoreAccess store,
-            Backups backups,
-            Backup backup,
-            RewriteSource source,
-            Consumer<String> warnings) {
-        this.cluster = cluster;
-        this.store = store;
-        this.backups = backups;
-        this.backup = backup;
-        this.source = source;
-        this.warnings = warnings;
-        this.sources = new VolumeSources(cluster);
-    }
+record InstantRestore(
+        ClusterAccess cluster,
+        BackupStoreAccess store,
+        Backups backups,
+        Backup backup,
+        RewriteSource source,
+        Consumer<String> warnings) {
 
     /**
      * Returns once the volume can be used, and has its labels and schedules. If no runner can read
@@ -65,7 +48,7 @@ final class InstantRestore {
         UUID request = job.orElseGet(this::commandId);
         var _ = StoreLocation.of(store.location()); // refuses a location that cannot be recorded
         Optional<VolumeRow> existing = cluster.findVolume(name);
-        if (existing.filter(volume -> RepeatableRestore.hasRestored(request, volume)).isPresent()) {
+        if (existing.filter(volume -> BackupRestore.hasRestored(request, volume)).isPresent()) {
             return;
         }
         if (existing.filter(volume -> !isInterrupted(volume, request)).isPresent()) {
@@ -75,7 +58,7 @@ final class InstantRestore {
                             .formatted(name));
         }
         Backups.Original saved = backups.settings(backup);
-        RestoreOptions marked = wanted.withLabel(Labels.RESTORING, request.toString());
+        RestoreOptions marked = wanted.markedBy(request);
         String lacked = MissingData.adding("", MissingData.ranges(saved.labels(), backup.size()));
         RestoreOptions initial =
                 lacked.isEmpty() ? marked : marked.withLabel(MissingData.LABEL, lacked);
@@ -83,7 +66,7 @@ final class InstantRestore {
                 existing.orElseGet(
                         () -> create(name, Math.max(minimumBytes, backup.size()), saved, initial));
         new Inheritance(cluster, store, backup, saved, marked, warnings).complete(volume);
-        sources.awaitStart(volume, existing.isEmpty(), warnings);
+        new VolumeSources(cluster).awaitStart(volume, existing.isEmpty(), warnings);
         warnUnlessHeld(volume);
         VolumeRewrite.markRestored(cluster, name, job.orElseGet(UUID::randomUUID));
     }
@@ -100,7 +83,8 @@ final class InstantRestore {
                 backups.holds(Optional.of(backup.volume())).stream()
                         .map(Hold::id)
                         .collect(Collectors.toSet());
-        if (sources.find(volume.id())
+        if (new VolumeSources(cluster)
+                .find(volume.id())
                 .filter(found ->
                         found.state() != SourceStatus.State.ENDED
                                 && !holds.contains(found.row().id()))
@@ -112,9 +96,10 @@ final class InstantRestore {
     }
 
     private boolean isInterrupted(VolumeRow volume, UUID request) {
-        return RepeatableRestore.isRestoring(request, volume)
+        return BackupRestore.isRestoring(request, volume)
                 || (volume.labels().containsKey(Labels.RESTORING)
-                        && sources.find(volume.id())
+                        && new VolumeSources(cluster)
+                                .find(volume.id())
                                 .filter(found -> found.row().source().sameContent(source))
                                 .isPresent());
     }

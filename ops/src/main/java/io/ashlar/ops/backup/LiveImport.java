@@ -86,18 +86,15 @@ public final class LiveImport {
             if (!target.raw) {
                 requireRawDisk(image);
             }
-            RewriteSource source =
-                    new RewriteSource(
-                            RewriteSource.Kind.IMPORT, address, "", image.bytes(), "", "", false);
+            NewSource source =
+                    new NewSource(
+                            id,
+                            source(address, image.bytes()),
+                            image,
+                            SourceSamples.take(image, id));
             VolumeView created =
                     new VolumeCreation(cluster, target.settings, target.labels)
-                            .from(
-                                    Optional.of(
-                                            new NewSource(
-                                                    id,
-                                                    source,
-                                                    image,
-                                                    SourceSamples.take(image, id))))
+                            .from(Optional.of(source))
                             .create(
                                     target.name,
                                     Math.ceilDiv(image.bytes(), Math.max(1, target.blockBytes))
@@ -161,15 +158,10 @@ public final class LiveImport {
         try (SourceImage image = NbdImage.open(NbdAddress.parse(address))) {
             SourceSamples.check(image, row.source().bytes(), row.progress().samples(), row.id());
         }
-        sources.change(
-                source,
-                new RewriteSource(
-                        RewriteSource.Kind.IMPORT,
-                        address,
-                        "",
-                        row.source().bytes(),
-                        "",
-                        "",
-                        false));
+        sources.change(source, source(address, row.source().bytes()));
+    }
+
+    private static RewriteSource source(String address, long bytes) {
+        return new RewriteSource(RewriteSource.Kind.IMPORT, address, "", bytes, "", "", false);
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.ops.backup;
 
 import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSetting;
@@ -8,6 +9,7 @@ import io.ashlar.metadata.model.VolumeSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /**
  * What the caller of a restore asks of a new volume. Everything else comes from the backup.
@@ -56,6 +58,11 @@ public record RestoreOptions(
         Map<String, String> all = new TreeMap<>(labels);
         all.put(name, value);
         return new RestoreOptions(caller, settings, key, blockBytes, all);
+    }
+
+    /** Adds the label that marks a new volume until this request has completed it. */
+    RestoreOptions markedBy(UUID request) {
+        return withLabel(Labels.RESTORING, request.toString());
     }
 
     /** Applies the caller's settings to a saved policy, whose numbers yield to them. */

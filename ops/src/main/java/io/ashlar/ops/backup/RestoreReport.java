@@ -1,6 +1,9 @@
 package io.ashlar.ops.backup;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.MissingData.Range;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
@@ -15,6 +18,17 @@ import java.util.List;
  */
 public record RestoreReport(@JsonUnwrapped TransferReport transfer, List<Range> skipped)
         implements Report {
+
+    /** Fails with {@code CORRUPT} if the restore has skipped any data. */
+    public void requireComplete() {
+        long bytes = skipped.stream().mapToLong(Range::length).sum();
+        if (bytes > 0) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "up to %s of the backup could not be read or were missing in its volume, and were restored as zeros; all else was restored"
+                            .formatted(new ByteSize(bytes)));
+        }
+    }
 
     @Override
     public String text() {

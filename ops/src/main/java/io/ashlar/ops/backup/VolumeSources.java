@@ -4,6 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.time.Polling;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -152,12 +153,7 @@ public final class VolumeSources {
         try {
             VolumeDeletion.discard(
                     cluster,
-                    new Command.DeleteVolume(
-                                    name,
-                                    /* force= */ false,
-                                    /* snapshots= */ false,
-                                    /* keepSnapshots= */ false)
-                            .expecting(volume.id()));
+                    new Command.DeleteVolume(name, /* force= */ false).expecting(volume.id()));
         } catch (StorageException e) {
             if (!stored.isEmpty()) {
                 cluster.submit(new Command.ChangeSettings(name, stored), Answer.Volume.class);
@@ -236,14 +232,10 @@ public final class VolumeSources {
                 });
         change(
                 source,
-                new RewriteSource(
-                        before.kind(),
-                        before.name(),
-                        before.version(),
-                        before.bytes(),
-                        location,
-                        store.recordedKeySource(),
-                        before.skipUnreadable()));
+                Copy.of(RewriteSource.class, before)
+                        .with(RewriteSource::store, location)
+                        .with(RewriteSource::keyFile, store.recordedKeySource())
+                        .build());
     }
 
     /** Returns the owner that a store shows for the hold of an instant restore. */
@@ -261,14 +253,9 @@ public final class VolumeSources {
         }
         change(
                 source,
-                new RewriteSource(
-                        before.kind(),
-                        before.name(),
-                        before.version(),
-                        before.bytes(),
-                        before.store(),
-                        before.keyFile(),
-                        true));
+                Copy.of(RewriteSource.class, before)
+                        .with(RewriteSource::skipUnreadable, true)
+                        .build());
     }
 
     /** Records another way to a source. The runner checks that it leads to the same content. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.LabelledBackup;
 import io.ashlar.ops.backup.store.SampleBackups;
@@ -30,7 +31,7 @@ class ClaimBackupsTest {
     private Backup add(ClaimName claim, int volume, String name, long at, boolean restored) {
         Map<String, String> labels = new HashMap<>(claim.labels("gold"));
         if (restored) {
-            labels.put(RepeatableRestore.RESTORED_BY, "id");
+            labels.put(Labels.RESTORED_BY, "id");
         }
         Backup backup = SampleBackups.describe(volume, name, at);
         store.add(new LabelledBackup(backup, labels));

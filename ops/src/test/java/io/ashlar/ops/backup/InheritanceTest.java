@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DiskIdentity;
+import io.ashlar.metadata.model.Labels;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.ScheduleSettings;
 import io.ashlar.metadata.model.VolumeLimits;
@@ -79,7 +80,7 @@ class InheritanceTest {
     private Backups.Original saved() {
         Map<String, String> labels = new HashMap<>(new ClaimName("shop", "db").labels("fast"));
         labels.putAll(GOLD);
-        labels.put(RepeatableRestore.RESTORED_BY, "1");
+        labels.put(Labels.RESTORED_BY, "1");
         return new Backups.Original(
                 512,
                 labels,

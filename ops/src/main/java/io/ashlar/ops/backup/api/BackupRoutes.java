@@ -33,7 +33,6 @@ import io.ashlar.ops.backup.BackupListReport;
 import io.ashlar.ops.backup.BackupLists;
 import io.ashlar.ops.backup.BackupRestore;
 import io.ashlar.ops.backup.BackupsReport;
-import io.ashlar.ops.backup.RepeatableRestore;
 import io.ashlar.ops.backup.RestoreOptions;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.BackupOwner;
@@ -168,20 +167,7 @@ public final class BackupRoutes {
                                 "Lists the backup stores of the cluster and of this API instance.")
                         .lists(
                                 BackupStore.class,
-                                call ->
-                                        call.paging()
-                                                .of(
-                                                        settings
-                                                                .offered(call)
-                                                                .byName()
-                                                                .entrySet()
-                                                                .stream()
-                                                                .map(store ->
-                                                                        BackupStore.of(
-                                                                                store.getKey(),
-                                                                                store.getValue()))
-                                                                .toList(),
-                                                        BackupStore::name)),
+                                call -> call.paging().of(stores(call), BackupStore::name)),
                 Route.of(
                                 "GET /v1/backup-stores/{store}/volumes",
                                 "listStoredVolumes",
@@ -282,6 +268,12 @@ public final class BackupRoutes {
 
     private BackupStoreAccess store(Call call) {
         return settings.offered(call).named(call.path("store"));
+    }
+
+    private List<BackupStore> stores(Call call) {
+        return settings.offered(call).byName().entrySet().stream()
+                .map(store -> BackupStore.of(store.getKey(), store.getValue()))
+                .toList();
     }
 
     private static SnapshotName name(Call call) {
@@ -495,7 +487,8 @@ public final class BackupRoutes {
                 given.applyTo(
                         VolumeSettings.DEFAULT_POLICY); // refuses an invalid one before the job
         boolean instant = wanted.instant.orElse(false);
-        if (instant && wanted.overwrite.orElse(false)) {
+        boolean overwrite = wanted.overwrite.orElse(false);
+        if (instant && overwrite) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "'instant' creates a new volume, so it cannot be combined with 'overwrite'");
@@ -520,20 +513,16 @@ public final class BackupRoutes {
                         return JobResult.overwritten(0, Optional.empty());
                     }
                     Optional<String> kept =
-                            new RepeatableRestore(job.cluster(), restore, job.rewriteRequest())
-                                    .run(to, wanted.overwrite.orElse(false), options);
+                            restore.forJob(to, job.rewriteRequest(), overwrite, options);
                     return JobResult.overwritten(backup.data(), kept);
                 };
         // An instant restore copies nothing here, so it does not wait for the copies of other jobs.
-        return instant
-                ? jobs.start(
-                        call,
-                        to,
-                        job ->
-                                store.use(
-                                        job.cluster(),
-                                        job::warn,
-                                        backups -> work.apply(job, backups)))
-                : start(call, to, work);
+        if (instant) {
+            return jobs.start(
+                    call,
+                    to,
+                    job -> store.use(job.cluster(), job::warn, all -> work.apply(job, all)));
+        }
+        return start(call, to, work);
     }
 }

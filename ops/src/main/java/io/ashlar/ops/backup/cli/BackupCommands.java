@@ -1,15 +1,14 @@
 package io.ashlar.ops.backup.cli;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.BackupTask;
-import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.apiclient.relay.ApiJobs;
@@ -19,6 +18,7 @@ import io.ashlar.ops.backup.BackupCreation;
 import io.ashlar.ops.backup.BackupLists;
 import io.ashlar.ops.backup.BackupPruneReport;
 import io.ashlar.ops.backup.BackupReleaseReport;
+import io.ashlar.ops.backup.BackupRepairReport;
 import io.ashlar.ops.backup.BackupRestore;
 import io.ashlar.ops.backup.BackupServer;
 import io.ashlar.ops.backup.BackupTablesReport;
@@ -32,7 +32,6 @@ import io.ashlar.ops.backup.StoreRestore;
 import io.ashlar.ops.backup.StoreRestoreReport;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.BackupOwner;
-import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.backup.store.Hold;
 import io.ashlar.ops.cli.config.TrustedNetworkOption;
@@ -54,6 +53,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,37 +79,41 @@ public final class BackupCommands {
         this.confirmation = confirmation;
     }
 
-    /**
-     * Prints the result of {@code work}, and then fails if {@code failure} returns a message for
-     * it.
-     */
-    private <R extends Report> void run(
-            StoreOptions store, Function<Backups, R> work, Function<R, Optional<String>> failure) {
-        print(store.access(session).use(session, session.warnings(), work), failure);
+    /** Prints the result of {@code work}, and returns it. */
+    private <R extends Report> R run(StoreOptions store, Function<Backups, R> work) {
+        R report = store.access(session).use(session, session.warnings(), work);
+        session.print(report);
+        return report;
     }
 
     /** After a login, runs {@code job} with the store's name in place of {@code work}. */
-    private <R extends Report> void run(
-            StoreOptions store,
-            BiFunction<ApiJobs, String, R> job,
-            Function<Backups, R> work,
-            Function<R, Optional<String>> failure) {
-        session.apiJobs()
-                .ifPresentOrElse(
-                        jobs -> print(job.apply(jobs, store.name(session)), failure),
-                        () -> run(store, work, failure));
+    private <R extends Report> R run(
+            StoreOptions store, BiFunction<ApiJobs, String, R> job, Function<Backups, R> work) {
+        Optional<R> relayed = session.apiJobs().map(jobs -> job.apply(jobs, store.name(session)));
+        relayed.ifPresent(session::print);
+        return relayed.orElseGet(() -> run(store, work));
     }
 
-    private void run(StoreOptions store, Function<Backups, Report> work) {
-        run(store, work, _ -> Optional.empty());
+    /** Finds {@code VOLUME@NAME}, or the newest backup of {@code VOLUME}. */
+    private static Backup find(Backups backups, String target, Optional<ClusterId> own) {
+        Optional<SnapshotName> name = SnapshotName.of(target);
+        return backups.find(
+                name.map(SnapshotName::volume).orElse(target),
+                name.map(SnapshotName::snapshot),
+                own);
     }
 
-    private <R extends Report> void print(R report, Function<R, Optional<String>> failure) {
-        session.print(report);
-        failure.apply(report)
-                .ifPresent(damage -> {
-                    throw new StorageException(ErrorCode.CORRUPT, damage);
-                });
+    private BackupRestore restoreOf(
+            StoreOptions store, Backups backups, Backup backup, boolean skipUnreadable) {
+        return new BackupRestore(
+                session,
+                store.access(session),
+                backups,
+                backup,
+                skipUnreadable,
+                session::progress,
+                session.warnings(),
+                session.err()::println);
     }
 
     @LongRunning(until = "the backup is stored", local = true)
@@ -132,12 +136,11 @@ public final class BackupCommands {
                         new BackupsReport(
                                 List.of(
                                         BackupLists.row(
-                                                creation(store).create(backups, target, full)))),
-                _ -> Optional.empty());
+                                                creation(store).create(backups, target, full)))));
     }
 
-    /** For commands that show no progress. If no backup matches, their caller waits for the end. */
-    private static Backups beginWork(Backups backups, Optional<String> target) {
+    /** These show no progress. If no backup matches, their caller waits for the end. */
+    private static BackupChecks checks(Backups backups, Optional<String> target) {
         if (BackgroundCommand.isThisProcess()) {
             Optional<SnapshotName> one = target.flatMap(SnapshotName::of);
             if (backups.listing(one.map(SnapshotName::volume).or(() -> target)).backups().stream()
@@ -146,7 +149,7 @@ public final class BackupCommands {
                 BackgroundCommand.workBegins();
             }
         }
-        return backups;
+        return new BackupChecks(backups);
     }
 
     private BackupCreation creation(StoreOptions store) {
@@ -169,8 +172,7 @@ public final class BackupCommands {
         run(
                 store,
                 (jobs, name) -> jobs.list(name, volume),
-                backups -> BackupLists.read(backups, volume, _ -> true, session.warnings()),
-                _ -> Optional.empty());
+                backups -> BackupLists.read(backups, volume, _ -> true, session.warnings()));
     }
 
     @Command(name = "claims", description = "Lists the backups of Kubernetes claims.")
@@ -264,48 +266,39 @@ public final class BackupCommands {
         RestoreOptions options =
                 new RestoreOptions(
                         RestoreOptions.Caller.OPERATOR, settings.given(), key, blockSize, Map.of());
-        Optional<SnapshotName> name = SnapshotName.of(target);
-        this.<Report>run(
-                store,
-                (jobs, from) ->
-                        instant
-                                ? jobs.restoreInstantly(from, target, to, settings.given())
-                                : jobs.restore(from, target, to, overwrite, settings.given()),
-                backups -> {
-                    Backup backup =
-                            backups.find(
-                                    name.map(SnapshotName::volume).orElse(target),
-                                    name.map(SnapshotName::snapshot),
+        Report report =
+                this.<Report>run(
+                        store,
+                        (jobs, from) ->
+                                instant
+                                        ? jobs.restoreInstantly(from, target, to, settings.given())
+                                        : jobs.restore(
+                                                from, target, to, overwrite, settings.given()),
+                        backups -> {
+                            Optional<ClusterId> own =
                                     toFile.isPresent()
                                             ? Optional.empty()
-                                            : Optional.of(session.clusterId()));
-                    BackupRestore restore =
-                            new BackupRestore(
-                                    session,
-                                    store.access(session),
-                                    backups,
-                                    backup,
-                                    skipUnreadable,
-                                    session::progress,
-                                    session.warnings(),
-                                    session.err()::println);
-                    if (instant) {
-                        String volume = to.orElse(backup.volume());
-                        restore.instantly(volume, Optional.empty(), 0, options);
-                        return SourceStartReport.since(startNanos, volume, backup.fullName());
-                    }
-                    return toFile.isPresent()
-                            ? restore.toFile(toFile.get(), overwrite)
-                            : restore.toVolume(
-                                    to.orElse(backup.volume()),
-                                    RewriteRequest.once(),
-                                    Optional.of(guards.policy()).filter(_ -> overwrite),
-                                    options);
-                },
-                report ->
-                        report instanceof RestoreReport restored
-                                ? damage(restored)
-                                : Optional.empty());
+                                            : Optional.of(session.clusterId());
+                            Backup backup = find(backups, target, own);
+                            BackupRestore restore =
+                                    restoreOf(store, backups, backup, skipUnreadable);
+                            String volume = to.orElse(backup.volume());
+                            if (instant) {
+                                restore.instantly(volume, Optional.empty(), 0, options);
+                                return SourceStartReport.since(
+                                        startNanos, volume, backup.fullName());
+                            }
+                            return toFile.isPresent()
+                                    ? restore.toFile(toFile.get(), overwrite)
+                                    : restore.toVolume(
+                                            volume,
+                                            RewriteRequest.once(),
+                                            Optional.of(guards.policy()).filter(_ -> overwrite),
+                                            options);
+                        });
+        if (report instanceof RestoreReport restored) {
+            restored.requireComplete();
+        }
     }
 
     @LongRunning(until = "the volumes are restored", local = true)
@@ -339,19 +332,10 @@ public final class BackupCommands {
                     Optional<Path> masterKey,
             @Mixin StoreOptions store) {
         VolumeSettings given = settings.given();
-        BackupStoreAccess access = store.access(session);
         BiConsumer<Backups, Backup> restore =
                 (backups, backup) -> {
                     BackupRestore one =
-                            new BackupRestore(
-                                    session,
-                                    access,
-                                    backups,
-                                    backup,
-                                    /* skipUnreadable= */ false,
-                                    session::progress,
-                                    session.warnings(),
-                                    session.err()::println);
+                            restoreOf(store, backups, backup, /* skipUnreadable= */ false);
                     RestoreOptions options =
                             RestoreOptions.of(
                                     RestoreOptions.Caller.OPERATOR,
@@ -361,22 +345,17 @@ public final class BackupCommands {
                     if (instant) {
                         one.instantly(backup.volume(), Optional.empty(), 0, options);
                     } else {
-                        RestoreReport done =
-                                one.toVolume(
+                        one.toVolume(
                                         backup.volume(),
                                         RewriteRequest.once(),
                                         Optional.empty(),
-                                        options);
-                        damage(done)
-                                .ifPresent(missing -> {
-                                    throw new StorageException(ErrorCode.CORRUPT, missing);
-                                });
+                                        options)
+                                .requireComplete();
                     }
                 };
         StoreRestoreReport report =
-                access.use(
-                        session,
-                        session.warnings(),
+                run(
+                        store,
                         backups ->
                                 StoreRestore.run(
                                         session,
@@ -385,7 +364,6 @@ public final class BackupCommands {
                                         normalized(cluster),
                                         backup -> restore.accept(backups, backup),
                                         session.warnings()::all));
-        session.print(report);
         if (!report.failed().isEmpty()) {
             throw new StorageException(
                     ErrorCode.IO, "not restored: " + String.join(", ", report.failed().keySet()));
@@ -423,33 +401,18 @@ public final class BackupCommands {
             throw usage("serve", "--socket cannot be combined with --listen");
         }
         listen.ifPresent(address -> network.require(address, "the backup's data"));
-        Optional<SnapshotName> name = SnapshotName.of(target);
+        Consumer<String> warnings = session.err()::println;
         store.access(session)
                 .use(
                         session,
-                        session.err()::println,
+                        warnings,
                         backups -> {
-                            Backup backup =
-                                    backups.find(
-                                            name.map(SnapshotName::volume).orElse(target),
-                                            name.map(SnapshotName::snapshot));
-                            new BackupServer(
-                                            backups, backup, skipUnreadable, session.err()::println)
-                                    .run(
-                                            listen,
-                                            socket.orElse(Path.of(backup.volume() + ".sock")),
-                                            session::print);
+                            Backup backup = find(backups, target, Optional.empty());
+                            Path path = socket.orElse(Path.of(backup.volume() + ".sock"));
+                            new BackupServer(backups, backup, skipUnreadable, warnings)
+                                    .run(listen, path, session::print);
                             return true;
                         });
-    }
-
-    /** Describes the data that a restore has skipped, if any. */
-    static Optional<String> damage(RestoreReport report) {
-        return Optional.of(report.skipped().stream().mapToLong(MissingData.Range::length).sum())
-                .filter(bytes -> bytes > 0)
-                .map(bytes ->
-                        "up to %s of the backup could not be read or were missing in its volume, and were restored as zeros; all else was restored"
-                                .formatted(new ByteSize(bytes)));
     }
 
     @LongRunning(until = "the backups are verified", local = true)
@@ -465,23 +428,17 @@ public final class BackupCommands {
                                     "One backup, or all of a volume; by default, all in the store.")
                     Optional<String> target,
             @Mixin StoreOptions store) {
-        run(
-                store,
-                (jobs, name) -> jobs.verify(name, target),
-                backups ->
-                        new BackupCheckReport(
-                                new BackupChecks(beginWork(backups, target)).verify(target)),
-                report ->
-                        Optional.of(
-                                        report.backups().stream()
-                                                .filter(backup -> !backup.damage().isEmpty())
-                                                .count())
-                                .filter(damaged -> damaged > 0)
-                                .map(damaged ->
-                                        damaged
-                                                + " of "
-                                                + report.backups().size()
-                                                + " backups are damaged"));
+        BackupCheckReport report =
+                run(
+                        store,
+                        (jobs, name) -> jobs.verify(name, target),
+                        backups -> new BackupCheckReport(checks(backups, target).verify(target)));
+        long damaged = report.backups().stream().filter(one -> !one.damage().isEmpty()).count();
+        if (damaged > 0) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    damaged + " of " + report.backups().size() + " backups are damaged");
+        }
     }
 
     @LongRunning(until = "the backups are repaired", local = true)
@@ -492,17 +449,20 @@ public final class BackupCommands {
                 "It verifies all backups first. If one is damaged, it makes a new backup, and takes the missing blocks from there."
             })
     void repair(@Parameters(paramLabel = "VOLUME") String volume, @Mixin StoreOptions store) {
-        run(
-                store,
-                backups ->
-                        new BackupChecks(beginWork(backups, Optional.of(volume)))
-                                .repair(volume, () -> creation(store).repair(backups, volume)),
-                report ->
-                        Optional.of(report.damaged().size())
-                                .filter(damaged -> damaged > 0)
-                                .map(damaged ->
-                                        damaged
-                                                + " backups are still damaged: restore them with --skip-unreadable, or remove them with 'ashlar backup delete'"));
+        BackupRepairReport report =
+                run(
+                        store,
+                        backups ->
+                                checks(backups, Optional.of(volume))
+                                        .repair(
+                                                volume,
+                                                () -> creation(store).repair(backups, volume)));
+        if (!report.damaged().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    report.damaged().size()
+                            + " backups are still damaged: restore them with --skip-unreadable, or remove them with 'ashlar backup delete'");
+        }
     }
 
     @LongRunning(until = "the space is freed", local = true)
@@ -604,8 +564,7 @@ public final class BackupCommands {
                             name.map(one -> backups.delete(volume, one.snapshot()))
                                     .orElseGet(() -> backups.deleteUnfinished(volume));
                     return new BackupPruneReport(volume, pruned.deleted(), pruned.bytes());
-                },
-                _ -> Optional.empty());
+                });
     }
 
     @Command(

@@ -86,10 +86,7 @@ public record RewriteCommands(Session session) {
                 };
         session.print(report);
         if (report instanceof RestoreReport restored) {
-            BackupCommands.damage(restored)
-                    .ifPresent(damage -> {
-                        throw new StorageException(ErrorCode.CORRUPT, damage);
-                    });
+            restored.requireComplete();
         }
     }
 

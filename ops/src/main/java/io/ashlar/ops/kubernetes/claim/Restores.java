@@ -12,13 +12,12 @@ import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.ops.backup.BackupRestore;
 import io.ashlar.ops.backup.ClaimBackups;
 import io.ashlar.ops.backup.ClaimName;
-import io.ashlar.ops.backup.RepeatableRestore;
 import io.ashlar.ops.backup.RestoreOptions;
 import io.ashlar.ops.backup.store.Backup;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
+import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.cluster.Progress;
 import io.ashlar.ops.kubernetes.service.ClusterCalls;
-import io.ashlar.ops.volume.RewriteRequest;
 import io.ashlar.ops.volume.UndoOptions;
 import io.ashlar.ops.volume.VolumeDeletion;
 import io.ashlar.ops.volume.VolumeRewrite;
@@ -27,7 +26,6 @@ import io.ashlar.ops.work.Worker;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +115,7 @@ public final class Restores implements AutoCloseable {
         Restore started = worker.find(volume).orElse(null);
         if (started == null || !started.request.equals(request)) {
             stop(volume, row -> !isCopyOf(row, request.source()));
-            Optional<VolumeRow> existing = find(volume);
+            Optional<VolumeRow> existing = cluster.findVolume(volume);
             if (existing.filter(row -> claimOf(row).isEmpty()).isPresent()) {
                 return;
             }
@@ -140,13 +138,13 @@ public final class Restores implements AutoCloseable {
                 .or(() -> Optional.ofNullable(failures.get(volume)).map(Failure::request))
                 .map(request -> request.source().toString())
                 .or(() ->
-                        find(volume)
+                        cluster.findVolume(volume)
                                 .filter(row -> claimOf(row).isPresent())
                                 .map(row -> row.labels().get(SOURCE_LABEL)));
     }
 
     private static boolean isCopyOf(VolumeRow volume, RestoreSource source) {
-        return RepeatableRestore.hasRestored(id(volume.name()), volume)
+        return BackupRestore.hasRestored(id(volume.name()), volume)
                 && source.toString().equals(volume.labels().get(SOURCE_LABEL));
     }
 
@@ -156,7 +154,7 @@ public final class Restores implements AutoCloseable {
      */
     public static void requireRestored(Optional<VolumeRow> found, RestoreSource source) {
         VolumeRow volume =
-                found.filter(row -> !RepeatableRestore.isRestoring(id(row.name()), row))
+                found.filter(row -> !BackupRestore.isRestoring(id(row.name()), row))
                         .orElseThrow(() ->
                                 new CallFailure(
                                         Status.ABORTED,
@@ -186,9 +184,9 @@ public final class Restores implements AutoCloseable {
                     Optional<Throwable> _ = await(started);
                 });
         try {
-            find(volume)
+            cluster.findVolume(volume)
                     .filter(row ->
-                            RepeatableRestore.isRestoring(id(volume), row)
+                            BackupRestore.isRestoring(id(volume), row)
                                     || (claimOf(row).isPresent() && unwanted.test(row)))
                     .ifPresent(this::delete);
         } catch (StorageException e) {
@@ -205,10 +203,7 @@ public final class Restores implements AutoCloseable {
             VolumeDeletion.discard(
                     cluster.access(),
                     new Command.DeleteVolume(
-                                    volume.name(),
-                                    /* force= */ false,
-                                    /* snapshots= */ true,
-                                    /* keepSnapshots= */ false)
+                                    volume.name(), /* force= */ false, /* snapshots= */ true)
                             .expecting(volume.id()));
         }
     }
@@ -227,10 +222,6 @@ public final class Restores implements AutoCloseable {
         return parts.length == 2
                 ? Optional.of(new ClaimName(parts[0], parts[1]))
                 : Optional.empty();
-    }
-
-    private Optional<VolumeRow> find(String volume) {
-        return cluster.findVolume(volume);
     }
 
     /**
@@ -364,36 +355,28 @@ public final class Restores implements AutoCloseable {
                                     SOURCE_LABEL,
                                     request.source().toString()));
             request.store()
-                    .use(
-                            cluster.access(),
-                            LOG::warn,
-                            backups -> {
-                                BackupRestore restore =
-                                        new BackupRestore(
-                                                cluster.access(),
-                                                request.store(),
-                                                backups,
-                                                backup,
-                                                /* skipUnreadable= */ false,
-                                                () -> this,
-                                                LOG::warn,
-                                                LOG::error);
-                                if (request.instant()) {
-                                    restore.instantly(
-                                            volume,
-                                            Optional.of(id(volume)),
-                                            request.sizeBytes(),
-                                            options);
-                                } else {
-                                    new RepeatableRestore(
-                                                    cluster.access(),
-                                                    restore,
-                                                    RewriteRequest.ofJob(id(volume), Instant.now()))
-                                            .create(volume, request.sizeBytes(), options);
-                                }
-                                return volume;
-                            });
+                    .use(cluster.access(), LOG::warn, backups -> copy(backups, backup, options));
             LOG.info("restored volume '{}'", volume);
+            return volume;
+        }
+
+        private String copy(Backups backups, Backup backup, RestoreOptions options) {
+            String volume = request.volume();
+            BackupRestore restore =
+                    new BackupRestore(
+                            cluster.access(),
+                            request.store(),
+                            backups,
+                            backup,
+                            /* skipUnreadable= */ false,
+                            () -> this,
+                            LOG::warn,
+                            LOG::error);
+            if (request.instant()) {
+                restore.instantly(volume, Optional.of(id(volume)), request.sizeBytes(), options);
+            } else {
+                restore.forClaim(volume, id(volume), request.sizeBytes(), options);
+            }
             return volume;
         }
 
