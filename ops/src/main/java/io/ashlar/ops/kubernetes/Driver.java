@@ -10,7 +10,6 @@ import io.ashlar.ops.kubernetes.claim.ClaimMonitor;
 import io.ashlar.ops.kubernetes.claim.Claims;
 import io.ashlar.ops.kubernetes.claim.EarlierBackups;
 import io.ashlar.ops.kubernetes.claim.Kubernetes;
-import io.ashlar.ops.kubernetes.claim.KubernetesApi;
 import io.ashlar.ops.kubernetes.claim.Restores;
 import io.ashlar.ops.kubernetes.controller.GroupSnapshots;
 import io.ashlar.ops.kubernetes.controller.Listing;
@@ -92,14 +91,7 @@ public final class Driver implements AutoCloseable {
             Way way,
             long mostVolumes,
             Path notes,
-            Optional<Path> cgroupRoot) {
-
-        /** Creates options without a cgroup root. */
-        public NodeOptions(
-                String name, Optional<String> zone, Way way, long mostVolumes, Path notes) {
-            this(name, zone, way, mostVolumes, notes, Optional.empty());
-        }
-    }
+            Optional<Path> cgroupRoot) {}
 
     private final Methods methods;
     private final Optional<Disks> disks;
@@ -158,36 +150,11 @@ public final class Driver implements AutoCloseable {
         Optional<Disks> disks = Optional.empty();
         if (mode != Mode.CONTROLLER) {
             checkNothingIsAttachedAnotherWay(options);
-            Function<String, List<HostPort>> servers =
-                    volume -> cluster.servers(volume, options.name());
             String id =
                     options.way() == Way.NVME
                             ? Publishing.nvmeNodeId(options.name())
                             : nodeId(options.name());
-            disks =
-                    Optional.of(
-                            switch (options.way()) {
-                                case KERNEL -> new KernelDisks(servers, cluster.connector());
-                                case FUSE ->
-                                        new FuseDisks(
-                                                options.notes(),
-                                                options.cgroupRoot().map(Cgroups::new),
-                                                servers,
-                                                cluster.connector());
-                                case NVME ->
-                                        new NvmeDisks(
-                                                        NvmeHost.local(),
-                                                        id,
-                                                        new NvmeNotes(options.notes()),
-                                                        new NvmePublications(cluster, id)
-                                                                ::addresses,
-                                                        new NodeKey(
-                                                                further.nvmeAuth(),
-                                                                id,
-                                                                cluster::access),
-                                                        NvmeDisks.DEVICE_TIMEOUT)
-                                                .startRepairs();
-                            });
+            disks = Optional.of(disks(cluster, options, id, further.nvmeAuth()));
             Node.Description description =
                     new Node.Description(
                             id,
@@ -228,7 +195,7 @@ public final class Driver implements AutoCloseable {
                 new Restores(cluster, () -> Volumes.newKey(keys), options.restoreWait());
         stops.add(restores::close);
         Optional<Kubernetes> kubernetes =
-                options.kubernetes().map(api -> new KubernetesApi(api.connect()));
+                options.kubernetes().map(api -> new Kubernetes(api.connect()));
         kubernetes.ifPresent(api -> {
             ClaimMonitor monitor =
                     new ClaimMonitor(
@@ -242,6 +209,29 @@ public final class Driver implements AutoCloseable {
                 options.allowedRestores(),
                 restores,
                 new EarlierBackups(cluster, options.restoreWait()));
+    }
+
+    private static Disks disks(
+            ClusterCalls cluster, NodeOptions node, String id, NodeKey.Mode authentication) {
+        Function<String, List<HostPort>> servers = volume -> cluster.servers(volume, node.name());
+        return switch (node.way()) {
+            case KERNEL -> new KernelDisks(servers, cluster.connector());
+            case FUSE ->
+                    new FuseDisks(
+                            node.notes(),
+                            node.cgroupRoot().map(Cgroups::new),
+                            servers,
+                            cluster.connector());
+            case NVME ->
+                    new NvmeDisks(
+                                    NvmeHost.local(),
+                                    id,
+                                    new NvmeNotes(node.notes()),
+                                    new NvmePublications(cluster, id)::addresses,
+                                    new NodeKey(authentication, id, cluster),
+                                    NvmeDisks.DEVICE_TIMEOUT)
+                            .startRepairs();
+        };
     }
 
     private static List<String> attachedVolumes(Way way, Path notes) {

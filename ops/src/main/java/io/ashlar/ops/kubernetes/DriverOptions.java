@@ -36,16 +36,6 @@ public record DriverOptions(
      */
     public static final Duration RESTORE_WAIT = Duration.ofSeconds(8);
 
-    static final DriverOptions NONE =
-            new DriverOptions(
-                    Optional.empty(),
-                    Optional.empty(),
-                    Set.of(),
-                    RESTORE_WAIT,
-                    Optional.empty(),
-                    NodeKey.Mode.OFF,
-                    Optional.empty());
-
     /**
      * A Kubernetes API server.
      *

@@ -49,7 +49,7 @@ class NvmePublishingTest {
             "nqn.2026-12.io.ashlar:00000000-0000-0001-0000-000000000002:1";
 
     private final ClusterCalls cluster =
-            new CsiCluster(MemoryCluster.withTwoVolumes(), Optional::empty);
+            new ClusterCalls(MemoryCluster.withTwoVolumes(), Optional::empty);
     private final NvmePublications publications = new NvmePublications(cluster, NODE);
     private final MemoryApi api = new MemoryApi();
     private final Methods methods = new Methods();
@@ -172,7 +172,8 @@ class NvmePublishingTest {
                         "[log, data]")
                 .forEach((way, volumes) -> {
                     var options =
-                            new Driver.NodeOptions("worker-1", Optional.empty(), way, 0, notes);
+                            new Driver.NodeOptions(
+                                    "worker-1", Optional.empty(), way, 0, notes, Optional.empty());
                     assertFails(volumes, () -> Driver.checkNothingIsAttachedAnotherWay(options));
                 });
     }

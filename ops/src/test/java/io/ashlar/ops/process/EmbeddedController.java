@@ -13,11 +13,11 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.ops.kubernetes.CsiCluster;
 import io.ashlar.ops.kubernetes.CsiRequests;
 import io.ashlar.ops.kubernetes.Driver;
 import io.ashlar.ops.kubernetes.DriverOptions;
 import io.ashlar.ops.kubernetes.node.NodeKey;
+import io.ashlar.ops.kubernetes.service.ClusterCalls;
 import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,11 +56,17 @@ final class EmbeddedController implements MetadataClient {
         Path unused = Path.of("");
         driver =
                 Driver.start(
-                        new CsiCluster(this, Optional::empty),
+                        new ClusterCalls(this, Optional::empty),
                         () -> MasterKeys.NONE,
                         Driver.Mode.CONTROLLER,
                         false,
-                        new Driver.NodeOptions("", Optional.empty(), Driver.Way.KERNEL, 0, unused),
+                        new Driver.NodeOptions(
+                                "",
+                                Optional.empty(),
+                                Driver.Way.KERNEL,
+                                0,
+                                unused,
+                                Optional.empty()),
                         options);
     }
 

@@ -48,7 +48,8 @@ public final class ClaimMonitor {
 
     private final ClusterCalls cluster;
     private final Kubernetes kubernetes;
-    private final AbandonedRestores abandoned;
+    private final Restores restores;
+    private final OperationLocks locks;
     private final Optional<BackupStoreAccess> store;
     private final InstantSource clock;
 
@@ -66,7 +67,8 @@ public final class ClaimMonitor {
             InstantSource clock) {
         this.cluster = cluster;
         this.kubernetes = kubernetes;
-        this.abandoned = new AbandonedRestores(cluster, kubernetes, restores, locks);
+        this.restores = restores;
+        this.locks = locks;
         this.store = store;
         this.clock = clock;
     }
@@ -83,7 +85,22 @@ public final class ClaimMonitor {
             bindings.forEach(this::update);
             reportFailedBackups();
         });
-        attempt(() -> abandoned.discardAll(ClaimMonitor::attempt));
+        attempt(this::discardAbandonedRestores);
+    }
+
+    /**
+     * A restarted provisioner has forgotten the calls that it began for deleted claims. A complete
+     * volume is never deleted here, because an operator or another Kubernetes cluster may use it.
+     */
+    private void discardAbandonedRestores() {
+        restores.unfinished()
+                .forEach((volume, claim) -> attempt(() -> discardIfAbandoned(volume, claim)));
+    }
+
+    private void discardIfAbandoned(String volume, ClaimName claim) {
+        if (kubernetes.claimOf(volume, claim).isEmpty()) {
+            locks.run(volume, () -> restores.discard(volume));
+        }
     }
 
     private static void attempt(Runnable step) {
@@ -166,7 +183,7 @@ public final class ClaimMonitor {
 
     private boolean isDue(JobRow job, long now) {
         return job.state().requested()
-                || ScheduleCalendars.read(cluster.access(), List.of(job))
+                || ScheduleCalendars.read(cluster, List.of(job))
                         .settings(job)
                         .due(job.state().currentAsOf(), now);
     }

@@ -81,8 +81,7 @@ public final class Claims {
     /** Checks the class's schedules, and restores the volume if its claim asks for that. */
     public Prepared prepare(String volume, CreateVolumeRequest wanted, VolumePolicy policy) {
         ClassSchedules planned =
-                ClassSchedules.of(
-                        wanted.getParametersMap(), store, () -> new NamedStores(cluster.access()));
+                ClassSchedules.of(wanted.getParametersMap(), store, () -> new NamedStores(cluster));
         Optional<ClaimName> name = claimName(wanted.getParametersMap());
         Optional<Kubernetes.Claim> claim =
                 name.flatMap(given -> kubernetes.flatMap(api -> api.claimOf(volume, given)));
@@ -124,7 +123,7 @@ public final class Claims {
         try {
             found =
                     planned.store()
-                            .map(new NamedStores(cluster.access())::resolve)
+                            .map(new NamedStores(cluster)::resolve)
                             .flatMap(from -> earlier.newest(volume, claim.name(), from));
         } catch (StorageException e) {
             String message =
@@ -223,7 +222,7 @@ public final class Claims {
             VolumePolicy policy) {
         BackupStoreAccess from =
                 planned.store()
-                        .map(new NamedStores(cluster.access())::resolve)
+                        .map(new NamedStores(cluster)::resolve)
                         .orElseThrow(() ->
                                 new CallFailure(
                                         Status.FAILED_PRECONDITION,
@@ -271,7 +270,7 @@ public final class Claims {
             Command.DeleteVolume whole =
                     new Command.DeleteVolume(volume, /* force= */ false, /* snapshots= */ true)
                             .expecting(found.get().id());
-            new VolumeDeletion(cluster.access(), cluster.access()::tls).run(whole, LOG::warn);
+            new VolumeDeletion(cluster, cluster::tls).run(whole, LOG::warn);
         } else {
             List<SnapshotName> points =
                     NamedSnapshot.ofVolume(cluster, volume).stream()

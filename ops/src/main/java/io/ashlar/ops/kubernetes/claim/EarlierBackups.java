@@ -110,7 +110,7 @@ public final class EarlierBackups {
         }
         owners.values().removeIf(known -> System.nanoTime() - known.readNanos() > REREAD.toNanos());
         return store.use(
-                cluster.access(),
+                cluster,
                 LOG::warn,
                 backups ->
                         backups.volumes().stream()

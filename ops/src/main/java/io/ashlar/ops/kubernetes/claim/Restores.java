@@ -5,10 +5,13 @@ import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.grpc.CallFailure;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSettings;
+import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.backup.BackupRestore;
 import io.ashlar.ops.backup.ClaimBackups;
 import io.ashlar.ops.backup.ClaimName;
@@ -198,26 +201,33 @@ public final class Restores implements AutoCloseable {
     private void delete(VolumeRow volume) {
         if (RewriteRow.describe(volume).isPresent()) {
             // This is refused if another controller still restores it, or has finished meanwhile.
-            new VolumeRewrite(cluster.access(), volume, LOG::warn).undo(UndoOptions.DEFAULT);
+            new VolumeRewrite(cluster, volume, LOG::warn).undo(UndoOptions.DEFAULT);
         } else {
             VolumeDeletion.discard(
-                    cluster.access(),
+                    cluster,
                     new Command.DeleteVolume(
                                     volume.name(), /* force= */ false, /* snapshots= */ true)
                             .expecting(volume.id()));
         }
     }
 
-    /** Returns the claims of the restores that this process has begun, by volume. */
-    Map<String, ClaimName> begun() {
+    /** Returns the claims of the restores that any controller has begun, by volume. */
+    Map<String, ClaimName> unfinished() {
         Map<String, ClaimName> claims = new HashMap<>();
         failures.forEach((volume, failure) -> claims.put(volume, failure.request().claim()));
         worker.tasks().forEach(task -> claims.put(task.request.volume(), task.request.claim()));
+        Query all = new Query.ListRewrites(Optional.empty(), Optional.empty());
+        for (RewriteRow rewrite : cluster.ask(all, Answer.Rewrites.class).rows()) {
+            cluster.findView(new Query.ReadVolume(rewrite.volume()))
+                    .map(VolumeView::volume)
+                    .ifPresent(
+                            row -> claimOf(row).ifPresent(claim -> claims.put(row.name(), claim)));
+        }
         return claims;
     }
 
     /** Returns the claim for which a volume is being restored, by whichever controller. */
-    static Optional<ClaimName> claimOf(VolumeRow volume) {
+    private static Optional<ClaimName> claimOf(VolumeRow volume) {
         String[] parts = volume.labels().getOrDefault(CLAIM_LABEL, "").split("/", -1);
         return parts.length == 2
                 ? Optional.of(new ClaimName(parts[0], parts[1]))
@@ -282,7 +292,7 @@ public final class Restores implements AutoCloseable {
         private String releaseHold() {
             UUID id = id(request.volume());
             try {
-                request.store().use(cluster.access(), LOG::warn, backups -> backups.release(id));
+                request.store().use(cluster, LOG::warn, backups -> backups.release(id));
             } catch (StorageException e) { // the volume is complete, and does not need the store
                 LOG.warn(
                         "the backup of '{}' may still be held ({}): run 'ashlar backup release {}'",
@@ -315,14 +325,14 @@ public final class Restores implements AutoCloseable {
             Backup backup =
                     request.store()
                             .use(
-                                    cluster.access(),
+                                    cluster,
                                     LOG::warn,
                                     backups ->
                                             ClaimBackups.find(
                                                     backups,
                                                     source.claim(),
                                                     source.backup(),
-                                                    cluster.access().clusterId(),
+                                                    cluster.clusterId(),
                                                     LOG::warn));
             if (backup.size() > request.sizeBytes()) {
                 throw new CallFailure(
@@ -354,8 +364,7 @@ public final class Restores implements AutoCloseable {
                                     request.claim().toString(),
                                     SOURCE_LABEL,
                                     request.source().toString()));
-            request.store()
-                    .use(cluster.access(), LOG::warn, backups -> copy(backups, backup, options));
+            request.store().use(cluster, LOG::warn, backups -> copy(backups, backup, options));
             LOG.info("restored volume '{}'", volume);
             return volume;
         }
@@ -364,7 +373,7 @@ public final class Restores implements AutoCloseable {
             String volume = request.volume();
             BackupRestore restore =
                     new BackupRestore(
-                            cluster.access(),
+                            cluster,
                             request.store(),
                             backups,
                             backup,

@@ -99,7 +99,7 @@ final class VolumeSchedules {
         if (former == null || former.equals(hash(configured.location()))) {
             return;
         }
-        BackupStoreAccess store = new NamedStores(cluster.access()).resolve(configured);
+        BackupStoreAccess store = new NamedStores(cluster).resolve(configured);
         String current = hash(store.location());
         if (former.equals(current)) {
             return;
@@ -122,7 +122,7 @@ final class VolumeSchedules {
      * keeps.
      */
     private void copy(VolumeRow volume, BackupTask former, BackupStoreAccess store) {
-        List<AppliedSchedule> all = cluster.access().schedulesOf(volume.id());
+        List<AppliedSchedule> all = cluster.schedulesOf(volume.id());
         Optional<AppliedSchedule> existing = toStore(all, store.location());
         if (existing.filter(AppliedSchedule::shared).isPresent()) {
             throw new StorageException(

@@ -6,12 +6,12 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.Daemon;
-import io.ashlar.ops.kubernetes.CsiCluster;
 import io.ashlar.ops.kubernetes.Driver;
 import io.ashlar.ops.kubernetes.Driver.Mode;
 import io.ashlar.ops.kubernetes.Driver.Way;
 import io.ashlar.ops.kubernetes.DriverOptions;
 import io.ashlar.ops.kubernetes.node.NodeKey;
+import io.ashlar.ops.kubernetes.service.ClusterCalls;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -147,7 +147,7 @@ public final class CsiCommand implements Runnable {
                         node.orElse(""), zone, way, maxVolumes, stateDirectory, cgroupRoot);
         Supplier<MasterKeys> keys = () -> masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
         try (MetadataClient metadata = session.lazyClient()) {
-            CsiCluster cluster = new CsiCluster(metadata, session::tls);
+            ClusterCalls cluster = new ClusterCalls(metadata, session::tls);
             Driver driver = Driver.start(cluster, keys, mode, topology, options, resolved);
             driver.listen(socket);
             Daemon.serve("CSI driver at " + socket, readyFile, driver);

@@ -8,7 +8,6 @@ import csi.v1.Csi.GetVolumeGroupSnapshotResponse;
 import csi.v1.Csi.GroupControllerGetCapabilitiesRequest;
 import csi.v1.Csi.Snapshot;
 import csi.v1.Csi.VolumeGroupSnapshot;
-import io.ashlar.common.id.SnapshotName;
 import io.ashlar.grpc.CallFailure;
 import io.ashlar.ops.kubernetes.service.ClusterCalls;
 import io.ashlar.ops.kubernetes.service.Methods;
@@ -17,7 +16,6 @@ import io.ashlar.ops.kubernetes.service.Names;
 import io.ashlar.ops.kubernetes.service.OperationLocks;
 import io.ashlar.ops.kubernetes.service.Requests;
 import io.ashlar.ops.kubernetes.service.ServiceCapabilities;
-import io.ashlar.ops.snapshot.SnapshotCreation;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Set;
@@ -56,16 +54,10 @@ public final class GroupSnapshots {
         }
         Requests.known(wanted.getParametersMap().keySet(), Set.of());
         Set<String> volumes = new TreeSet<>(wanted.getSourceVolumeIdsList());
-        List<SnapshotName> names =
-                volumes.stream().map(volume -> new SnapshotName(volume, id)).toList();
-        List<NamedSnapshot> members = snapshots.takeOnce(id, volumes, () -> take(names));
+        List<NamedSnapshot> members = snapshots.takeOnce(id, volumes);
         return CreateVolumeGroupSnapshotResponse.newBuilder()
                 .setGroupSnapshot(group(id, members))
                 .build();
-    }
-
-    private void take(List<SnapshotName> names) {
-        new SnapshotCreation(cluster.access(), Snapshots.TIMEOUT).run(names);
     }
 
     private GetVolumeGroupSnapshotResponse get(GetVolumeGroupSnapshotRequest which) {

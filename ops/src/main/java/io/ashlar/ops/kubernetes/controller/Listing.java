@@ -19,6 +19,7 @@ import io.ashlar.ops.kubernetes.service.ClusterCalls;
 import io.ashlar.ops.kubernetes.service.Methods;
 import io.ashlar.ops.kubernetes.service.Requests;
 import io.ashlar.ops.kubernetes.service.Responses;
+import io.ashlar.ops.volume.Conditions;
 import io.grpc.Status;
 import java.util.Map;
 import java.util.Optional;
@@ -45,20 +46,20 @@ public final class Listing {
             throw Requests.invalid("'max_entries' must not be negative");
         }
         Answer.Volumes page =
-                cluster.volumes()
+                cluster.volumePages()
                         .all(
                                 true,
                                 VolumeSelection.ALL.after(
                                         place(request.getStartingToken()),
                                         request.getMaxEntries()));
-        Map<VolumeId, VolumeCondition> conditions = cluster.conditions(page);
+        Map<VolumeId, VolumeCondition> conditions = Conditions.of(cluster, page);
         var response = ListVolumesResponse.newBuilder();
         for (int i = 0; i < page.volumes().size(); i++) {
             VolumeRow volume = page.volumes().get(i);
             response.addEntriesBuilder()
                     .setVolume(message(volume))
                     .getStatusBuilder()
-                    .setVolumeCondition(condition(volume, page.healthOf(i), conditions));
+                    .setVolumeCondition(condition(volume, page.health().get(i), conditions));
         }
         return response.setNextToken(page.next().isEmpty() ? "" : AFTER + page.next()).build();
     }
@@ -72,7 +73,7 @@ public final class Listing {
 
     private ControllerGetVolumeResponse get(ControllerGetVolumeRequest which) {
         String name = Requests.required(which.getVolumeId(), "volume_id");
-        Answer.Volumes found = cluster.volumes().all(true, VolumeSelection.named(name));
+        Answer.Volumes found = cluster.volumePages().all(true, VolumeSelection.named(name));
         if (found.volumes().isEmpty() || !found.volumes().getFirst().name().equals(name)) {
             throw new CallFailure(Status.NOT_FOUND, "no volume '" + name + "'");
         }
@@ -80,7 +81,8 @@ public final class Listing {
         var response = ControllerGetVolumeResponse.newBuilder().setVolume(message(volume));
         response.getStatusBuilder()
                 .setVolumeCondition(
-                        condition(volume, found.healthOf(0), cluster.conditions(found)));
+                        condition(
+                                volume, found.health().getFirst(), Conditions.of(cluster, found)));
         return response.build();
     }
 
@@ -92,9 +94,7 @@ public final class Listing {
     }
 
     private static Csi.VolumeCondition condition(
-            VolumeRow volume,
-            Optional<VolumeHealth> health,
-            Map<VolumeId, VolumeCondition> conditions) {
+            VolumeRow volume, VolumeHealth health, Map<VolumeId, VolumeCondition> conditions) {
         return Optional.ofNullable(conditions.get(volume.id()))
                 .map(known -> condition(volume.policy(), known))
                 .orElseGet(() -> condition(volume.policy(), health));
@@ -102,7 +102,7 @@ public final class Listing {
 
     /** Describes the most severe fault that the number of mirrors does not show. */
     static Csi.VolumeCondition condition(VolumePolicy policy, VolumeCondition condition) {
-        Csi.VolumeCondition mirrors = condition(policy, Optional.of(condition.counts()));
+        Csi.VolumeCondition mirrors = condition(policy, condition.counts());
         return condition.faults().stream()
                 .filter(fault -> fault.kind() != VolumeFault.Kind.REPLICA)
                 .filter(fault ->
@@ -126,14 +126,9 @@ public final class Listing {
                 .orElse(mirrors);
     }
 
-    /**
-     * Describes a volume's health, which a metadata group of an earlier version does not report.
-     */
-    static Csi.VolumeCondition condition(VolumePolicy policy, Optional<VolumeHealth> health) {
-        if (health.isEmpty()) {
-            return Responses.condition(false, "the metadata group does not report health");
-        }
-        int reachable = health.get().reachable();
+    /** Describes the number of reachable mirrors. */
+    static Csi.VolumeCondition condition(VolumePolicy policy, VolumeHealth health) {
+        int reachable = health.reachable();
         if (reachable >= policy.mirrors()) {
             return Responses.condition(false, "all mirrors are in sync");
         }

@@ -69,7 +69,7 @@ public final class SnapshotMetadata {
         SnapshotName baseName = Names.snapshot(request.getBaseSnapshotId());
         NamedSnapshot.taken(cluster, baseName); // throws NOT_FOUND, whichever volume it names
         SnapshotSource source = source(target);
-        SnapshotRow base = new SnapshotDiff(cluster.access()).base(baseName, source);
+        SnapshotRow base = new SnapshotDiff(cluster).base(baseName, source);
         Batches batches =
                 new Batches(
                         source.snapshot().sizeBytes(),
@@ -96,7 +96,7 @@ public final class SnapshotMetadata {
     }
 
     private SnapshotSource source(SnapshotName name) {
-        return new VolumeExports(cluster.access()).source(name.toString());
+        return new VolumeExports(cluster).source(name.toString());
     }
 
     /** Fails the stream if the snapshot was deleted or replaced while its ranges were listed. */

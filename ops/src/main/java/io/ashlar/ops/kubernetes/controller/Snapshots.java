@@ -18,15 +18,13 @@ import io.ashlar.ops.kubernetes.service.Names;
 import io.ashlar.ops.kubernetes.service.OperationLocks;
 import io.ashlar.ops.kubernetes.service.Requests;
 import io.grpc.Status;
-import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The Controller calls that create, list and delete snapshots. */
 public final class Snapshots {
-    /** About as long as the timeout of the Kubernetes sidecar that makes the call. */
-    public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final int MAX_ID_LENGTH = 128;
 
@@ -49,25 +47,27 @@ public final class Snapshots {
         String volume = Requests.required(wanted.getSourceVolumeId(), "source_volume_id");
         String name = Names.ofSnapshot(Requests.required(wanted.getName(), "name"));
         Requests.known(wanted.getParametersMap().keySet(), Set.of());
-        List<NamedSnapshot> taken =
-                takeOnce(name, Set.of(volume), () -> cluster.take(new SnapshotName(volume, name)));
+        List<NamedSnapshot> taken = takeOnce(name, Set.of(volume));
         return CreateSnapshotResponse.newBuilder().setSnapshot(taken.getFirst().message()).build();
     }
 
     /**
-     * Runs {@code take} unless the snapshots exist, and returns them.
+     * Takes the snapshots of these volumes unless they exist, and returns them.
      *
      * @throws CallFailure {@code ALREADY_EXISTS} if only other volumes have snapshots with this
      *     name; {@code ABORTED} while the request of an interrupted call is still in progress
      */
-    List<NamedSnapshot> takeOnce(String name, Set<String> volumes, Runnable take) {
+    List<NamedSnapshot> takeOnce(String name, Set<String> volumes) {
         return locks.run(
                 "@" + name,
                 () -> {
                     List<NamedSnapshot> found = NamedSnapshot.named(cluster, name);
                     if (found.isEmpty()) {
                         try {
-                            take.run();
+                            cluster.take(
+                                    volumes.stream()
+                                            .map(volume -> new SnapshotName(volume, name))
+                                            .toList());
                         } catch (StorageException e) {
                             // The request of an interrupted call may have been applied just now.
                             if (e.code() != ErrorCode.ALREADY_EXISTS) {
@@ -139,15 +139,41 @@ public final class Snapshots {
                                         || request.getSourceVolumeId().equals(each.volume()))
                         .filter(each -> each.row().taken() && !Names.isOfSource(each.row().name()))
                         .filter(each -> each.id().length() <= MAX_ID_LENGTH)
+                        .sorted(Comparator.comparingLong(each -> each.row().id().value()))
                         .toList();
-        Page<NamedSnapshot> page =
-                Page.of(
-                        wanted,
-                        each -> each.row().id().value(),
-                        request.getMaxEntries(),
-                        request.getStartingToken());
-        var response = ListSnapshotsResponse.newBuilder().setNextToken(page.next());
-        page.rows().forEach(each -> response.addEntriesBuilder().setSnapshot(each.message()));
+        return page(wanted, request.getMaxEntries(), request.getStartingToken());
+    }
+
+    /**
+     * Snapshot ids are never reused, so concurrent inserts and deletes do not move other snapshots
+     * between pages.
+     *
+     * @param maxEntries 0 for no limit
+     * @param token the id at which the page starts; empty for the first page
+     */
+    private static ListSnapshotsResponse page(
+            List<NamedSnapshot> sorted, int maxEntries, String token) {
+        if (maxEntries < 0) {
+            throw Requests.invalid("'max_entries' must not be negative");
+        }
+        long first = token.isEmpty() ? 0 : place(token);
+        var response = ListSnapshotsResponse.newBuilder();
+        for (NamedSnapshot each : sorted) {
+            long id = each.row().id().value();
+            if (maxEntries > 0 && response.getEntriesCount() == maxEntries) {
+                return response.setNextToken(Long.toString(id)).build();
+            } else if (id >= first) {
+                response.addEntriesBuilder().setSnapshot(each.message());
+            }
+        }
         return response.build();
+    }
+
+    private static long place(String token) {
+        try {
+            return Long.parseLong(token);
+        } catch (NumberFormatException e) {
+            throw new CallFailure(Status.ABORTED, "invalid 'starting_token'; restart the listing");
+        }
     }
 }

@@ -148,7 +148,7 @@ public final class VolumeReplication {
     }
 
     private RoleChanges roles(String volume) {
-        return new RoleChanges(cluster.access(), group(volume).row().name());
+        return new RoleChanges(cluster, group(volume).row().name());
     }
 
     private void enable(String volume, Map<String, String> parameters) {

@@ -24,7 +24,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.grpc.CallFailure;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -48,6 +47,7 @@ import io.ashlar.ops.kubernetes.service.Zones;
 import io.ashlar.ops.machine.FreeCapacity;
 import io.ashlar.ops.volume.VolumeCreation;
 import io.ashlar.ops.volume.VolumeDeletion;
+import io.ashlar.ops.volume.VolumeGrowth;
 import io.ashlar.ops.volume.VolumeSettingsChange;
 import io.grpc.Status;
 import java.util.List;
@@ -170,10 +170,6 @@ public final class Volumes {
         return cluster.findView(new Query.ShowVolume(name));
     }
 
-    private VolumeView view(String name) {
-        return cluster.ask(new Query.ShowVolume(name), Answer.Volume.class).view();
-    }
-
     private VolumeView compatible(
             VolumeView existing, CreateVolumeRequest wanted, VolumePolicy policy) {
         long size = existing.volume().sizeBytes();
@@ -225,7 +221,7 @@ public final class Volumes {
         }
         SnapshotName temporary = new SnapshotName(source.get(), Names.ofSource(name));
         try {
-            cluster.take(temporary);
+            cluster.take(List.of(temporary));
         } catch (StorageException e) {
             // Only the delayed request of an interrupted call can have taken the name. A retry
             // deletes its snapshot.
@@ -347,7 +343,7 @@ public final class Volumes {
                 () -> {
                     VolumePolicy _ =
                             StorageClass.modified(
-                                    view(name).volume().policy(),
+                                    cluster.volume(name).volume().policy(),
                                     wanted.getModifiableParametersMap());
                     change(
                             name,
@@ -367,7 +363,7 @@ public final class Volumes {
         return locks.run(
                 name,
                 () -> {
-                    long has = view(name).volume().sizeBytes();
+                    long has = cluster.volume(name).volume().sizeBytes();
                     long size = range.getRequiredBytes() <= has ? has : Sizes.of(range, has);
                     if (!Sizes.fit(range, size)) {
                         throw new CallFailure(
@@ -375,7 +371,8 @@ public final class Volumes {
                                 "volume '%s' has a size of %s and cannot shrink"
                                         .formatted(name, new ByteSize(has)));
                     }
-                    cluster.grow(name, size); // even if unchanged: nodes may not know the size yet
+                    // Even if it is unchanged: nodes may not know the size yet.
+                    new VolumeGrowth(cluster, name).run(size, /* reconnect= */ true);
                     if (shared) {
                         sharing.grow(name, size);
                     }
@@ -392,7 +389,7 @@ public final class Volumes {
         if (request.getVolumeCapabilitiesList().isEmpty()) {
             throw Requests.invalid("'volume_capabilities' is missing");
         }
-        VolumePolicy policy = view(name).volume().policy();
+        VolumePolicy policy = cluster.volume(name).volume().policy();
         Optional<String> problem =
                 request.getVolumeCapabilitiesList().stream()
                         .flatMap(use ->
@@ -425,9 +422,7 @@ public final class Volumes {
         VolumePolicy policy = StorageClass.policy(request.getParametersMap(), Map.of());
         FreeCapacity free =
                 !request.hasAccessibleTopology() || zones.serves(request.getAccessibleTopology())
-                        ? FreeCapacity.of(
-                                cluster.ask(new Query.ListServers(true), Answer.Servers.class),
-                                policy)
+                        ? FreeCapacity.of(cluster.serverDetails(), policy)
                         : FreeCapacity.NONE;
         return GetCapacityResponse.newBuilder()
                 .setAvailableCapacity(free.availableBytes())

@@ -17,8 +17,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.grpc.CallFailure;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.attach.BulkExport;
@@ -99,7 +97,7 @@ public final class Node {
     }
 
     private VolumeRow row(String volume) {
-        return cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class).view().volume();
+        return cluster.volume(volume).volume();
     }
 
     private static String type(VolumeCapability capability) {
@@ -161,7 +159,7 @@ public final class Node {
                 new BulkExport(
                         cluster.servers(volume),
                         export,
-                        cluster.access().tls(),
+                        cluster.tls(),
                         () -> {},
                         BulkExport.PATIENCE));
     }

@@ -8,7 +8,6 @@ import io.ashlar.ops.host.HostKeyFile;
 import io.ashlar.ops.host.NvmeHostKeys;
 import io.ashlar.ops.kubernetes.publish.NvmeTarget;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * This node's host key, which it creates when it first needs it. The key is kept in memory, so that
@@ -27,15 +26,15 @@ public final class NodeKey {
 
     private final Mode mode;
     private final String node;
-    private final Supplier<ClusterAccess> cluster;
+    private final ClusterAccess cluster;
     private final NvmeKeyring keyring;
     private volatile Optional<Key> current = Optional.empty();
 
-    public NodeKey(Mode mode, String node, Supplier<ClusterAccess> cluster) {
+    public NodeKey(Mode mode, String node, ClusterAccess cluster) {
         this(mode, node, cluster, new NvmeKeyring.Local());
     }
 
-    NodeKey(Mode mode, String node, Supplier<ClusterAccess> cluster, NvmeKeyring keyring) {
+    NodeKey(Mode mode, String node, ClusterAccess cluster, NvmeKeyring keyring) {
         this.mode = mode;
         this.node = node;
         this.cluster = cluster;
@@ -50,7 +49,7 @@ public final class NodeKey {
     }
 
     private Key fetch() {
-        NvmeHostKeys keys = new NvmeHostKeys(cluster.get());
+        NvmeHostKeys keys = new NvmeHostKeys(cluster);
         HostKeyRow row = keys.find(node).orElseGet(() -> keys.create(node, ""));
         Key key =
                 current.filter(known -> known.row().equals(row))
@@ -61,7 +60,7 @@ public final class NodeKey {
 
     /** Call it when all controllers have the row's newest key. */
     void confirm(HostKeyRow row) {
-        new NvmeHostKeys(cluster.get()).confirm(row, true);
+        new NvmeHostKeys(cluster).confirm(row, true);
     }
 
     /** Returns the credential for a publication. */

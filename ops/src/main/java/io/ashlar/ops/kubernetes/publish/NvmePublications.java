@@ -22,13 +22,14 @@ public record NvmePublications(ClusterCalls cluster, String node) {
 
     /** Publishes a volume to the node, and waits until its coordinator enforces that. */
     NvmeTarget publish(String volume, boolean readOnly, boolean shared) {
-        view(volume); // NOT_FOUND for the name of a snapshot, which could be published, too
+        cluster.volume(
+                volume); // NOT_FOUND for the name of a snapshot, which could be published, too
         NvmeReport report =
                 new VolumePublication(cluster, volume)
                         .publishToHost(node, readOnly, shared, Optional.empty())
                         .target();
         return new NvmeTarget(
-                export(view(volume))
+                export(cluster.volume(volume))
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.CONFLICT,
@@ -42,7 +43,7 @@ public record NvmePublications(ClusterCalls cluster, String node) {
     public Optional<List<HostPort>> addresses(String volume, NvmeTarget target) {
         VolumeView view;
         try {
-            view = view(volume);
+            view = cluster.volume(volume);
         } catch (StorageException e) {
             if (e.code() == ErrorCode.NOT_FOUND) {
                 return Optional.empty();
@@ -56,10 +57,6 @@ public record NvmePublications(ClusterCalls cluster, String node) {
         Answer.Servers servers = cluster.ask(new Query.ListServers(), Answer.Servers.class);
         return Optional.of(
                 NvmePaths.of(view, servers.servers()).stream().map(NvmePort::address).toList());
-    }
-
-    private VolumeView view(String volume) {
-        return cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class).view();
     }
 
     private Optional<String> export(VolumeView view) {

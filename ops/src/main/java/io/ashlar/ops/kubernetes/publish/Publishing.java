@@ -138,7 +138,7 @@ public final class Publishing {
                 () -> {
                     try {
                         ids(wanted.getNodeId()).forEach(publication(volume)::unpublish);
-                        cluster.awaitHeard(volume);
+                        publication(volume).awaitCoordinator();
                     } catch (StorageException e) {
                         if (e.code() != ErrorCode.NOT_FOUND) {
                             throw e;

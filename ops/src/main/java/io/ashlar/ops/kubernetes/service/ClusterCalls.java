@@ -1,67 +1,84 @@
 package io.ashlar.ops.kubernetes.service;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.common.id.VolumeId;
-import io.ashlar.grpc.CallFailure;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
-import io.ashlar.metadata.api.VolumePages;
-import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.CoordinatorChoice;
+import io.ashlar.ops.attach.Addresses;
+import io.ashlar.ops.attach.ClientMachine;
 import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.cluster.ClusterAccess;
-import io.ashlar.ops.volume.Conditions;
-import io.grpc.Status;
+import io.ashlar.ops.snapshot.SnapshotCreation;
+import io.ashlar.ops.volume.VolumeDeletion;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cluster operations that the CSI driver needs. Thread-safe. Refusals are {@code
  * StorageException}s. A method that changes something returns when the change has taken effect.
  */
-public interface ClusterCalls extends MetadataClient {
+public final class ClusterCalls implements ClusterAccess {
 
-    /** Lists volumes page by page. */
-    default VolumePages volumes() {
-        return new VolumePages(query -> ask(query, Answer.Volumes.class));
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterCalls.class);
+
+    /** About as long as the timeout of the Kubernetes sidecar that asks for a snapshot. */
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
+
+    private final MetadataClient metadata;
+    private final Supplier<Optional<TlsFiles>> tls;
+
+    public ClusterCalls(MetadataClient metadata, Supplier<Optional<TlsFiles>> tls) {
+        this.metadata = metadata;
+        this.tls = tls;
     }
 
-    /** Returns the conditions of listed volumes; none if the leader runs an earlier version. */
-    default Map<VolumeId, VolumeCondition> conditions(Answer.Volumes listed) {
-        return Conditions.of(this, listed);
+    @Override
+    public Answer ask(Query query) {
+        return metadata.ask(query);
+    }
+
+    @Override
+    public Answer submit(Command command) {
+        return metadata.submit(command);
+    }
+
+    @Override
+    public Optional<TlsFiles> tls() {
+        return tls.get();
     }
 
     /** Lists snapshots page by page. */
-    default SnapshotPages snapshots() {
+    public SnapshotPages snapshots() {
         return new SnapshotPages(query -> ask(query, Answer.Snapshots.class));
     }
 
     /** Returns the connector for the NBD connections of nodes. */
-    default NbdConnector connector() {
-        return NbdConnector.encrypting(() -> access().tls());
-    }
-
-    /** Returns the access that the actions need. */
-    default ClusterAccess access() {
-        throw new CallFailure(Status.UNIMPLEMENTED, "this call is not supported by the cluster");
+    public NbdConnector connector() {
+        return NbdConnector.encrypting(tls);
     }
 
     /** The driver's owner closes the connection. */
     @Override
-    default void close() {}
+    public void close() {}
 
-    /** Grows a volume to the given size in bytes. */
-    void grow(String volume, long bytes);
-
-    /** Takes a snapshot. */
-    void take(SnapshotName name);
+    /** Takes snapshots at one instant. */
+    public void take(List<SnapshotName> names) {
+        new SnapshotCreation(this, SNAPSHOT_TIMEOUT).run(names);
+    }
 
     /** Deletes a snapshot; does nothing if it does not exist. */
-    default void delete(SnapshotName name) {
+    public void delete(SnapshotName name) {
         try {
             submit(new Command.DeleteSnapshot(name.volume(), name.snapshot()), Answer.Done.class);
         } catch (StorageException e) {
@@ -74,28 +91,42 @@ public interface ClusterCalls extends MetadataClient {
     /**
      * Deletes a volume, but not its snapshots; fails with {@code IN_USE} if a client is attached.
      */
-    void delete(String volume);
+    public void delete(String volume) {
+        Command.DeleteVolume command =
+                new Command.DeleteVolume(
+                        volume,
+                        /* force= */ false,
+                        /* snapshots= */ false,
+                        /* keepSnapshots= */ true);
+        new VolumeDeletion(this, tls).run(command, LOG::warn);
+    }
 
     /**
      * Waits until a server serves this export. By then, every node that may no longer use the
-     * volume is fenced. It asks the servers in the order that suits the given node.
+     * volume is fenced.
      */
-    void awaitServed(String volume, String export, String node);
-
-    /**
-     * Waits until the volume's coordinator has learned which nodes the volume is published to, or
-     * until there is no coordinator.
-     */
-    void awaitHeard(String volume);
+    public void awaitServed(String volume, String export, String node) {
+        // The handshake gives the lease to a server, so choose the one that the node will use.
+        connector().probe(addresses(volume, ClientMachine.named(node)), export);
+    }
 
     /** The NBD addresses for a volume, in order of preference. */
-    List<HostPort> servers(String volume);
+    public List<HostPort> servers(String volume) {
+        return addresses(volume, ClientMachine.local());
+    }
 
     /**
      * The NBD addresses for a volume, in order of preference for this machine, which is the given
      * node.
      */
-    default List<HostPort> servers(String volume, String node) {
-        return servers(volume);
+    public List<HostPort> servers(String volume, String node) {
+        return addresses(volume, new ClientMachine(node, ClientMachine.local().addresses()));
+    }
+
+    private List<HostPort> addresses(String volume, ClientMachine client) {
+        return Addresses.of(
+                CoordinatorChoice.of(volume(volume)),
+                ask(new Query.ListServers(), Answer.Servers.class).servers(),
+                client::runs);
     }
 }

@@ -55,7 +55,7 @@ public record NamedSnapshot(SnapshotRow row, String volume) {
                     .toList();
         }
         List<SnapshotRow> rows = cluster.snapshots().all();
-        Map<VolumeId, String> names = cluster.volumes().withRetained().all(false).names();
+        Map<VolumeId, String> names = cluster.volumePages().withRetained().all(false).names();
         return rows.stream()
                 .flatMap(row ->
                         Optional.ofNullable(names.get(row.volume()))

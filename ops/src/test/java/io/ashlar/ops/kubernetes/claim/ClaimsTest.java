@@ -30,7 +30,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.ClaimName;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.backup.store.SampleBackups;
-import io.ashlar.ops.kubernetes.CsiCluster;
 import io.ashlar.ops.kubernetes.CsiRequests;
 import io.ashlar.ops.kubernetes.FakeApiServer;
 import io.ashlar.ops.kubernetes.controller.Volumes;
@@ -86,7 +85,7 @@ class ClaimsTest {
     /** Another process's command, which takes effect just before CreateVolume reads its result. */
     private Optional<Command> concurrent = Optional.empty();
 
-    private final ClusterCalls cluster = new CsiCluster(client, Optional::empty);
+    private final ClusterCalls cluster = new ClusterCalls(client, Optional::empty);
     private final OperationLocks locks = new OperationLocks();
     private final Restores restores =
             new Restores(
@@ -104,7 +103,7 @@ class ClaimsTest {
         client.on(Command.class).answer(this::submitOrFail);
         client.on(Query.ShowVolume.class).before(_ -> concurrent.ifPresent(catalog::submit));
         api = new FakeApiServer(account);
-        kubernetes = new KubernetesApi(api.address().connect());
+        kubernetes = new Kubernetes(api.address().connect());
         monitor = newMonitor();
     }
 
@@ -500,7 +499,7 @@ class ClaimsTest {
 
         api.deleteClaim("shop", "db");
         monitor.check();
-        assertEquals(Map.of(), restores.begun());
+        assertEquals(Map.of(), restores.unfinished());
     }
 
     /** Leaves pvc-1 as a restore of 'db' that has ended, and that no call has returned. */
@@ -709,7 +708,7 @@ class ClaimsTest {
         SampleBackups.createLabelled(directory, new ClaimName("shop", "db").labels("gold"));
         String backup =
                 store.get()
-                        .use(cluster.access(), _ -> {}, all -> all.list(Optional.empty()))
+                        .use(cluster, _ -> {}, all -> all.list(Optional.empty()))
                         .getLast()
                         .name();
         create("0", claim("0", "", parameters)); // a repeated call

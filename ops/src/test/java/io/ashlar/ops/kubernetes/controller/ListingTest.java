@@ -19,8 +19,7 @@ class ListingTest {
 
     private static Csi.VolumeCondition with(int reachable) {
         return Listing.condition(
-                new VolumePolicy(3, 1).withMinCopies(2),
-                Optional.of(new VolumeHealth(3, reachable)));
+                new VolumePolicy(3, 1).withMinCopies(2), new VolumeHealth(3, reachable));
     }
 
     @Test

@@ -10,8 +10,8 @@ import io.ashlar.grpc.CallFailure;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.replication.GroupRole;
-import io.ashlar.ops.kubernetes.CsiCluster;
 import io.ashlar.ops.kubernetes.CsiRequests;
+import io.ashlar.ops.kubernetes.service.ClusterCalls;
 import io.ashlar.ops.kubernetes.service.Methods;
 import io.ashlar.ops.kubernetes.service.OperationLocks;
 import io.ashlar.ops.replication.ModelPair;
@@ -44,7 +44,7 @@ class VolumeReplicationTest {
     private byte[] call(int site, String method, Message request) {
         Methods methods = new Methods();
         new VolumeReplication(
-                        new CsiCluster(pair.client(site), Optional::empty), new OperationLocks())
+                        new ClusterCalls(pair.client(site), Optional::empty), new OperationLocks())
                 .addTo(methods);
         return methods.call("replication.Controller/" + method, request.toByteArray());
     }

@@ -10,15 +10,15 @@ import csi.v1.Csi.ControllerExpandVolumeRequest;
 import csi.v1.Csi.ControllerExpandVolumeResponse;
 import csi.v1.Csi.CreateVolumeRequest;
 import csi.v1.Csi.VolumeContentSource;
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.value.Copy;
 import io.ashlar.grpc.CallFailure;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.kubernetes.CsiRequests;
 import io.ashlar.ops.kubernetes.claim.Claims;
@@ -47,10 +47,13 @@ class VolumesTest {
     private static final List<String> SOURCES =
             List.of("", "data", "log", "data@monday", "data@tuesday", "log@monday");
 
-    private final FakeCluster cluster = new FakeCluster();
+    private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
+    private final ClusterCalls cluster = new ClusterCalls(catalog, Optional::empty);
     private final Methods methods = new Methods();
 
     VolumesTest() {
+        catalog.on(Command.PlanSnapshots.class)
+                .after((_, answer) -> take((Answer.Snapshots) answer));
         Restores restores =
                 new Restores(cluster, () -> Volumes.newKey(() -> MasterKeys.NONE), Duration.ZERO);
         Claims claims =
@@ -69,14 +72,25 @@ class VolumesTest {
                         claims,
                         Sharing.NONE)
                 .addTo(methods);
-        SOURCES.stream().flatMap(id -> SnapshotName.of(id).stream()).forEach(cluster::take);
+        SOURCES.stream()
+                .flatMap(id -> SnapshotName.of(id).stream())
+                .forEach(name -> cluster.take(List.of(name)));
     }
 
     /** The clones of early releases have no label that names their source. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRepeatedCreationSucceedsOnlyWithTheSameSource(boolean labelsAreStored) {
-        cluster.labelsAreStored = labelsAreStored;
+        if (!labelsAreStored) {
+            catalog.on(Command.CloneSnapshot.class)
+                    .around((clone, send) ->
+                            clone.labels().isEmpty()
+                                    ? send.get()
+                                    : catalog.submit(
+                                            Copy.of(Command.CloneSnapshot.class, clone)
+                                                    .with(Command.CloneSnapshot::labels, Map.of())
+                                                    .build()));
+        }
         for (String source : SOURCES) {
             String name = "claim-" + SOURCES.indexOf(source);
             create(name, source);
@@ -88,16 +102,18 @@ class VolumesTest {
     @ValueSource(strings = {"data", "data@monday"})
     void aFlattenedCloneKeepsItsSource(String source) {
         create("claim", source);
-        VolumeRow clone = cluster.lease("claim");
+        VolumeRow clone = lease("claim");
         cluster.submit(
                 new Command.OriginCopied(clone.id(), clone.lease().epoch()), Answer.Done.class);
-        assertEquals(Optional.empty(), cluster.row("claim").origin());
+        assertEquals(Optional.empty(), cluster.volume("claim").volume().origin());
 
         assertAcceptsOnly("claim", source);
     }
 
     @Test
     void aRawBlockVolumeIsAlsoExpandedOnItsNode() {
+        catalog.on(Query.WantReconnect.class)
+                .answer(_ -> new Answer.Reconnect(new VolumeId(1), 1, List.of()));
         ControllerExpandVolumeRequest request =
                 ControllerExpandVolumeRequest.newBuilder()
                         .setVolumeId("data")
@@ -151,62 +167,18 @@ class VolumesTest {
         methods.call("csi.v1.Controller/CreateVolume", request.toByteArray());
     }
 
-    /** Plays the coordinators of a {@link MemoryCluster}. */
-    private static final class FakeCluster implements ClusterCalls {
-
-        private final MemoryCluster catalog = MemoryCluster.withTwoVolumes();
-        private boolean labelsAreStored = true;
-
-        VolumeRow row(String volume) {
-            return this.volume(volume).volume();
+    /** Plays the coordinators of the snapshots' volumes. */
+    private void take(Answer.Snapshots planned) {
+        for (SnapshotRow row : planned.snapshots()) {
+            catalog.accept(new Command.AcquireLease(row.volume(), catalog.process(1), false));
+            catalog.finishSnapshot(row);
+            catalog.release(row.volume());
         }
+    }
 
-        VolumeRow lease(String volume) {
-            if (row(volume).lease().holder().isEmpty()) {
-                Holder holder = catalog.process(1);
-                submit(new Command.AcquireLease(row(volume).id(), holder, false), Answer.class);
-            }
-            return row(volume);
-        }
-
-        @Override
-        public Answer ask(Query query) {
-            return catalog.ask(query);
-        }
-
-        @Override
-        public Answer submit(Command command) {
-            if (!labelsAreStored && command instanceof Command.CloneSnapshot clone) {
-                return catalog.submit(
-                        Copy.of(Command.CloneSnapshot.class, clone)
-                                .with(Command.CloneSnapshot::labels, Map.of())
-                                .build());
-            }
-            return catalog.submit(command);
-        }
-
-        @Override
-        public void take(SnapshotName name) {
-            catalog.takeSnapshot(name.volume(), name.snapshot());
-        }
-
-        @Override
-        public void grow(String volume, long bytes) {}
-
-        @Override
-        public void delete(String volume) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void awaitServed(String volume, String export, String node) {}
-
-        @Override
-        public void awaitHeard(String volume) {}
-
-        @Override
-        public List<HostPort> servers(String volume) {
-            return List.of();
-        }
+    private VolumeRow lease(String volume) {
+        VolumeId id = cluster.volume(volume).volume().id();
+        catalog.accept(new Command.AcquireLease(id, catalog.process(1), false));
+        return cluster.volume(volume).volume();
     }
 }

@@ -15,6 +15,7 @@ import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.host.NvmeHostKeys;
 import io.ashlar.ops.kubernetes.publish.NvmeTarget;
 import io.ashlar.ops.kubernetes.publish.Publishing;
+import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import io.ashlar.ops.testing.SealedTls;
 import java.io.IOException;
@@ -28,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,7 +64,7 @@ class NvmeDisksTest {
     }
 
     private NvmeDisks newProcess() {
-        return newProcess(new NodeKey(NodeKey.Mode.OFF, HOST, Assertions::fail, kernel));
+        return newProcess(new NodeKey(NodeKey.Mode.OFF, HOST, new FaultyClient(), kernel));
     }
 
     private NvmeDisks newProcess(NodeKey key) {
@@ -337,7 +337,7 @@ class NvmeDisksTest {
         ClusterAccess access = ClusterAccess.over(cluster, () -> tls);
         NvmeHostKeys keys = new NvmeHostKeys(access);
         attach();
-        NvmeDisks next = newProcess(new NodeKey(mode, HOST, () -> access, kernel));
+        NvmeDisks next = newProcess(new NodeKey(mode, HOST, access, kernel));
         next.repair();
         next.repair();
         assertEquals(6, kernel.connects.size());

@@ -17,10 +17,9 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.ops.json.Json;
-import io.ashlar.ops.kubernetes.CsiCluster;
 import io.ashlar.ops.kubernetes.CsiRequests;
 import io.ashlar.ops.kubernetes.MemoryApi;
-import io.ashlar.ops.kubernetes.claim.KubernetesApi;
+import io.ashlar.ops.kubernetes.claim.Kubernetes;
 import io.ashlar.ops.kubernetes.client.Events;
 import io.ashlar.ops.kubernetes.client.Kind;
 import io.ashlar.ops.kubernetes.client.LostNode;
@@ -30,6 +29,7 @@ import io.ashlar.ops.kubernetes.client.Ref;
 import io.ashlar.ops.kubernetes.nfs.NfsServer;
 import io.ashlar.ops.kubernetes.nfs.Share;
 import io.ashlar.ops.kubernetes.publish.Publishing;
+import io.ashlar.ops.kubernetes.service.ClusterCalls;
 import io.ashlar.ops.kubernetes.service.Methods;
 import io.ashlar.ops.kubernetes.service.OperationLocks;
 import io.ashlar.ops.testing.MemoryCluster;
@@ -123,7 +123,7 @@ class SharesTest {
         assertEquals("Retain", volume.at("/spec/persistentVolumeReclaimPolicy").asString());
         assertEquals("[\"dirsync\",\"noatime\"]", volume.at("/spec/mountOptions").toString());
         assertEquals("gold", object(Kind.CLAIM).at("/spec/storageClassName").asString());
-        assertEquals(Map.of(), new KubernetesApi(api).bindings());
+        assertEquals(Map.of(), new Kubernetes(api).bindings());
     }
 
     @ParameterizedTest
@@ -190,7 +190,7 @@ class SharesTest {
     private Methods publishing() {
         Methods methods = new Methods();
         new Publishing(
-                        new CsiCluster(cluster, Optional::empty),
+                        new ClusterCalls(cluster, Optional::empty),
                         new OperationLocks(),
                         shares,
                         Optional.of(api))
