@@ -26,7 +26,6 @@ import io.ashlar.ops.snapshot.SnapshotCreation;
 import io.ashlar.ops.snapshot.SnapshotDeletion;
 import io.ashlar.ops.snapshot.SnapshotHold;
 import io.ashlar.ops.snapshot.VolumeExports;
-import io.ashlar.ops.tool.IfEnded;
 import io.ashlar.ops.volume.DiskIdentities;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -162,7 +161,7 @@ public final class BackupCreation {
             throw e;
         }
         try {
-            delete(temporary);
+            new SnapshotDeletion(cluster).run(temporary);
         } catch (StorageException e) {
             if (e.code() != ErrorCode.IN_USE && e.code() != ErrorCode.HELD) {
                 throw e;
@@ -173,18 +172,8 @@ public final class BackupCreation {
         return backup;
     }
 
-    private void delete(SnapshotName snapshot) {
-        new SnapshotDeletion(cluster).run(snapshot);
-    }
-
     private void deleteOrReport(SnapshotName snapshot) {
-        try {
-            delete(snapshot);
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NOT_FOUND) {
-                errors.accept("%s; delete the snapshot '%s'".formatted(e.getMessage(), snapshot));
-            }
-        }
+        new SnapshotDeletion(cluster).runOrReport(snapshot, errors);
     }
 
     /**
@@ -193,34 +182,29 @@ public final class BackupCreation {
      */
     private Backup save(SaveOperation operation, String snapshot, String name, Runnable cleanUp) {
         SnapshotSource source = new VolumeExports(cluster).source(snapshot);
+        SnapshotRow row = source.snapshot();
+        Supplier<Backup> copy = () -> copy(operation, source, name);
+        Backup backup =
+                SnapshotHold.during(
+                        cluster, holdId(row), row, "backup " + name, warnings, cleanUp, copy);
+        recordSuccess(row, name);
+        return backup;
+    }
+
+    private Backup copy(SaveOperation operation, SnapshotSource source, String name) {
+        BackupDetails details =
+                details(cluster, source.volume(), location(), owner, Optional.empty());
         long size = source.snapshot().sizeBytes();
         Progress progress = newProgress.get();
-        Backup backup;
-        try (SnapshotHold hold =
-                        new SnapshotHold(
-                                cluster,
-                                holdId(source.snapshot()),
-                                source.snapshot(),
-                                "backup " + name,
-                                warnings);
-                IfEnded _ =
-                        new IfEnded(() -> {
-                            hold.release();
-                            cleanUp.run();
-                        })) {
-            BackupDetails details =
-                    details(cluster, source.volume(), location(), owner, Optional.empty());
-            backup =
-                    operation.save(
-                            cluster.clusterId(),
-                            source.with(details),
-                            name,
-                            done -> progress.show(done, size));
+        try {
+            return operation.save(
+                    cluster.clusterId(),
+                    source.with(details),
+                    name,
+                    done -> progress.show(done, size));
         } finally {
             progress.end();
         }
-        recordSuccess(source.snapshot(), name);
-        return backup;
     }
 
     /** Reads what a backup of a volume records besides the volume's row. */

@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.ScheduleCalendars;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
-import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleCalendar;
@@ -17,7 +16,6 @@ import io.ashlar.metadata.model.StoreReference;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
 import io.ashlar.ops.report.Warning;
-import io.ashlar.ops.snapshot.SnapshotsReport;
 import io.ashlar.ops.volume.LastBackup;
 import java.util.Comparator;
 import java.util.List;
@@ -48,15 +46,7 @@ public record ScheduledBackupsReport(
      *     store
      * @param every the period in seconds
      * @param keep the retention; all its numbers are 0 if nothing is pruned
-     * @param state one of {@code running}, {@code waiting} (for a runner), {@code retrying} and
-     *     {@code idle}
-     * @param runner the runner that is running the schedule now
-     * @param lastGood the time when the snapshots of the last successful run were requested
-     * @param ageSeconds the number of seconds since {@code lastGood}
-     * @param overdue whether no run has succeeded for two periods and a minute
      * @param next the next due time
-     * @param failures the number of consecutive failed runs
-     * @param failure the error of the last run; empty if it succeeded
      */
     public record Entry(
             long id,
@@ -66,20 +56,11 @@ public record ScheduledBackupsReport(
             long every,
             @JsonUnwrapped ScheduleSummary settings,
             BackupTask.Keep keep,
-            String state,
-            Optional<String> runner,
-            Optional<String> lastGood,
-            Optional<Long> ageSeconds,
-            boolean overdue,
-            String next,
-            int failures,
-            String failure) {
+            @JsonUnwrapped RunState runs,
+            String next) {
 
         private static Entry of(
                 Map<VolumeId, String> names, JobRow job, long now, ScheduleSettings settings) {
-            JobState state = job.state();
-            Optional<Long> good =
-                    Optional.of(state.succeededMillis()).filter(millis -> millis != 0);
             return new Entry(
                     job.id(),
                     ScheduleSummary.names(job, names),
@@ -88,33 +69,8 @@ public record ScheduledBackupsReport(
                     job.recurrence().every().seconds(),
                     ScheduleSummary.of(settings),
                     job.task().keep(),
-                    stateOf(state, now, settings),
-                    Optional.of(state.runnerName()).filter(_ -> state.running()),
-                    good.map(LastBackup::time),
-                    good.map(millis -> LastBackup.age(millis, now)),
-                    job.overdue(now),
-                    LastBackup.time(settings.next(now)),
-                    state.failures(),
-                    state.failure());
-        }
-
-        private static String stateOf(JobState state, long now, ScheduleSettings settings) {
-            if (state.running()) {
-                return "running";
-            }
-            if (state.failures() > 0 && !state.requested()) {
-                return "retrying";
-            }
-            return state.requested() || settings.due(state.startedMillis(), now)
-                    ? "waiting"
-                    : "idle";
-        }
-
-        private String stateText() {
-            return state
-                    + runner.map(name -> " on " + name).orElse("")
-                    + (overdue ? ", overdue" : "")
-                    + (failure.isEmpty() ? "" : "; last error: " + failure);
+                    RunState.of(job, settings, now),
+                    LastBackup.time(settings.next(now)));
         }
     }
 
@@ -176,9 +132,9 @@ public record ScheduledBackupsReport(
                     s.settings.period()
                             + s.settings.localTime().map(time -> ", " + time).orElse(""),
                     s.keep.text(),
-                    s.ageSeconds.map(age -> SnapshotsReport.age(age) + " ago").orElse("never"),
+                    s.runs.lastGoodText(),
                     s.next,
-                    s.stateText());
+                    s.runs.text());
         }
         String alive =
                 runners.stream()

@@ -27,7 +27,7 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
     private static final String NO_MATCH = "selector-matches-nothing";
 
     /**
-     * One selector. {@link SelectorStatus} explains the numbers of volumes.
+     * One selector.
      *
      * @param every the period in seconds
      * @param keepSnapshots present in a selector of snapshot schedules
@@ -45,12 +45,7 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
             Optional<String> key,
             Optional<BackupTask.Keep> keep,
             Optional<String> drillPeriod,
-            long matching,
-            long scheduled,
-            long own,
-            long waiting,
-            long blocked,
-            long failing,
+            @JsonUnwrapped SelectorVolumes volumes,
             List<Long> schedules,
             List<Warning> problems) {
 
@@ -69,12 +64,7 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
                     settings.backup().map(BackupTask::keyFile).filter(file -> !file.isEmpty()),
                     settings.backup().map(BackupTask::keep),
                     settings.drillEvery().map(Period::toString),
-                    status.matching(),
-                    status.scheduled(),
-                    status.own(),
-                    status.waiting(),
-                    status.blocked(),
-                    status.failing(),
+                    SelectorVolumes.of(status),
                     schedules,
                     problems);
         }
@@ -90,19 +80,6 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
         private String keepText() {
             return keep.map(BackupTask.Keep::text)
                     .orElseGet(() -> keepSnapshots.orElseThrow().toString());
-        }
-
-        private String volumesText() {
-            return scheduled
-                    + " scheduled"
-                    + count(failing, "failing")
-                    + count(own, "with their own schedule")
-                    + count(waiting, "waiting for a rewrite")
-                    + count(blocked, "blocked");
-        }
-
-        private static String count(long number, String state) {
-            return number == 0 ? "" : ", " + number + " " + state;
         }
     }
 
@@ -161,7 +138,7 @@ public record SelectorsReport(@JsonUnwrapped Report list, List<Selector> selecto
         }
         TextTable table = new TextTable("SELECTOR", "SCHEDULE", "KEEP", "VOLUMES");
         for (Selector s : selectors) {
-            table.row(Labels.text(s.labels), s.scheduleText(), s.keepText(), s.volumesText());
+            table.row(Labels.text(s.labels), s.scheduleText(), s.keepText(), s.volumes.text());
         }
         return list.text()
                 + "\n\n"

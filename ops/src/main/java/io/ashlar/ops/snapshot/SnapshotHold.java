@@ -9,73 +9,62 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.Heartbeats;
-import java.util.Optional;
+import io.ashlar.ops.tool.IfEnded;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/**
- * A hold on a snapshot that this process reads. A cluster that runs an earlier version has no
- * holds. Thread-safe.
- */
-public final class SnapshotHold implements AutoCloseable {
-
-    private final ClusterAccess cluster;
-    private final UUID id;
-    private final Consumer<String> warnings;
-    private final Optional<Heartbeats> heartbeats;
+/** A hold on a snapshot that this process reads. */
+public final class SnapshotHold {
 
     /**
-     * Places the hold.
+     * Holds a snapshot while {@code read} runs.
      *
+     * @param cleanUp runs after the release, if the JVM shuts down meanwhile
      * @throws StorageException {@code NOT_FOUND} if the snapshot was deleted
      */
-    public SnapshotHold(
+    public static <T> T during(
             ClusterAccess cluster,
             UUID id,
             SnapshotRow snapshot,
             String purpose,
-            Consumer<String> warnings) {
-        this.id = id;
-        this.cluster = cluster;
-        this.warnings = warnings;
+            Consumer<String> warnings,
+            Runnable cleanUp,
+            Supplier<T> read) {
         HoldRow row = new HoldRow(id, snapshot.key(), purpose + " (" + Heartbeats.owner() + ")", 0);
-        Command renewal = new Command.HoldSnapshot(row, true);
-        this.heartbeats =
-                place(cluster, row)
-                        ? Optional.of(
-                                new Heartbeats(
-                                        cluster,
-                                        metadata -> metadata.submit(renewal, Answer.Done.class)))
-                        : Optional.empty();
+        Runnable release = place(cluster, row, warnings);
+        try (IfEnded _ =
+                new IfEnded(() -> {
+                    release.run();
+                    cleanUp.run();
+                })) {
+            return read.get();
+        } finally {
+            release.run();
+        }
     }
 
-    private static boolean place(ClusterAccess cluster, HoldRow row) {
+    private SnapshotHold() {}
+
+    /** Places a hold, unless a leader of 0.3.0 refuses that, and returns its release. */
+    private static Runnable place(ClusterAccess cluster, HoldRow row, Consumer<String> warnings) {
         Command hold = new Command.HoldSnapshot(row, false);
-        return Rejections.ifSupported(() ->
-                        Answers.retryWhileUnavailable(
-                                () -> cluster.submit(hold, Answer.Done.class)))
-                .isPresent();
-    }
-
-    /**
-     * Releases the hold. A failure is only a warning, because the owner's result is still valid.
-     */
-    public void release() {
-        if (heartbeats.isEmpty()) {
-            return;
+        Supplier<Answer.Done> request = () -> cluster.submit(hold, Answer.Done.class);
+        if (Rejections.ifSupported(() -> Answers.retryWhileUnavailable(request)).isEmpty()) {
+            return () -> {};
         }
-        heartbeats.get().close();
-        try {
-            cluster.submit(new Command.ReleaseHold(id), Answer.Done.class);
-        } catch (StorageException e) {
-            warnings.accept(
-                    "cannot release the hold on the snapshot (%s): run 'ashlar hold release %s'"
-                            .formatted(e.getMessage(), id));
-        }
-    }
-
-    @Override
-    public void close() {
-        release();
+        Command renewal = new Command.HoldSnapshot(row, true);
+        Heartbeats heartbeats =
+                new Heartbeats(cluster, metadata -> metadata.submit(renewal, Answer.Done.class));
+        return () -> {
+            heartbeats.close();
+            try {
+                cluster.submit(new Command.ReleaseHold(row.id()), Answer.Done.class);
+            } catch (StorageException e) { // the owner's result is still valid
+                warnings.accept(
+                        "cannot release the hold on the snapshot (%s): run 'ashlar hold release %s'"
+                                .formatted(e.getMessage(), row.id()));
+            }
+        };
     }
 }

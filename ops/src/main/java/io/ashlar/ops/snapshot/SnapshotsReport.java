@@ -1,11 +1,13 @@
 package io.ashlar.ops.snapshot;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.TextForm;
 import io.ashlar.ops.report.TextTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
 public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
 
     /**
-     * One snapshot.
+     * One snapshot. The components are also fields of the API.
      *
      * @param volume the name of its volume
      * @param name the snapshot's name
@@ -35,11 +37,12 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
             String name,
             long id,
             long size,
-            String at,
-            long age,
-            String state,
-            long group,
-            long schedule) {
+            @TextForm(time = true) String at,
+            @JsonPropertyDescription("In seconds.") long age,
+            @TextForm(values = {"planned", "taken"}) String state,
+            @JsonPropertyDescription("The id of its group; 0 if it was taken alone.") long group,
+            @JsonPropertyDescription("The id of the schedule that took it; 0 for none.")
+                    long schedule) {
 
         /** Describes a snapshot at the time {@code now}. */
         public static Snapshot of(String volume, SnapshotRow row, Instant now) {

@@ -75,24 +75,11 @@ public final class StableRead {
             Function<SnapshotRow, T> read,
             Runnable cleanUp) {
         SnapshotRow row = VolumeExports.taken(cluster.volumeOrRetained(name.volume()), name);
-        try (SnapshotHold hold =
-                        new SnapshotHold(cluster, holdId.apply(row), row, purpose, warnings);
-                IfEnded _ =
-                        new IfEnded(() -> {
-                            hold.release();
-                            cleanUp.run();
-                        })) {
-            return read.apply(row);
-        }
+        return SnapshotHold.during(
+                cluster, holdId.apply(row), row, purpose, warnings, cleanUp, () -> read.apply(row));
     }
 
     private void delete(SnapshotName name) {
-        try {
-            new SnapshotDeletion(cluster).run(name);
-        } catch (StorageException e) {
-            if (e.code() != ErrorCode.NOT_FOUND) {
-                warnings.accept("%s; delete the snapshot '%s'".formatted(e.getMessage(), name));
-            }
-        }
+        new SnapshotDeletion(cluster).runOrReport(name, warnings);
     }
 }

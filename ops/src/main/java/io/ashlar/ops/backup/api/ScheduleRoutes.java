@@ -27,6 +27,8 @@ import io.ashlar.ops.api.route.Located;
 import io.ashlar.ops.api.route.Page;
 import io.ashlar.ops.api.route.Paging;
 import io.ashlar.ops.api.route.Route;
+import io.ashlar.ops.backup.DrillReport;
+import io.ashlar.ops.backup.RunState;
 import io.ashlar.ops.backup.ScheduleChange;
 import io.ashlar.ops.backup.ScheduleChange.Retention;
 import io.ashlar.ops.backup.ScheduleRuns;
@@ -342,20 +344,22 @@ public final class ScheduleRoutes {
                 store,
                 row.settings(),
                 Retention.of(row.keep()),
-                row.state(),
-                row.lastGood(),
-                row.overdue(),
+                row.runs().state(),
+                row.runs().lastGood(),
+                row.runs().overdue(),
                 row.next(),
-                nonEmpty(row.failure()).map(shown),
-                report.drills().stream()
-                        .findFirst()
-                        .map(drill ->
-                                new Drill(
-                                        drill.period(),
-                                        drill.state(),
-                                        drill.lastGood(),
-                                        drill.overdue(),
-                                        nonEmpty(drill.failure()).map(shown))));
+                nonEmpty(row.runs().failure()).map(shown),
+                report.drills().stream().findFirst().map(drill -> drill(drill, shown)));
+    }
+
+    private static Drill drill(DrillReport drill, UnaryOperator<String> shown) {
+        RunState runs = drill.runs();
+        return new Drill(
+                drill.period(),
+                runs.state(),
+                runs.lastGood(),
+                runs.overdue(),
+                nonEmpty(runs.failure()).map(shown));
     }
 
     private void unscheduleBackups(Call call) {

@@ -29,6 +29,7 @@ import io.ashlar.ops.backup.ScheduleSelectors;
 import io.ashlar.ops.backup.ScheduleSummary;
 import io.ashlar.ops.backup.Schedules;
 import io.ashlar.ops.backup.Selection;
+import io.ashlar.ops.backup.SelectorVolumes;
 import io.ashlar.ops.cluster.Wait;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,34 +45,6 @@ public final class SelectorRoutes {
     private static final String LABELS = "A volume matches if it has all these labels.";
     private static final String KEEP = "The number of snapshots to keep for each volume.";
     private static final String DRILL_PERIOD = "The interval between restore drills, such as `7d`.";
-
-    record SelectorVolumes(
-            @JsonPropertyDescription("The sum of `scheduled`, `own`, `waiting` and `blocked`.")
-                    long matching,
-            @JsonPropertyDescription(
-                            "The number of matching volumes that have the selector's schedule.")
-                    long scheduled,
-            @JsonPropertyDescription(
-                            "The number of matching volumes that have a schedule of their own instead.")
-                    long own,
-            @JsonPropertyDescription(
-                            "The number of matching volumes that get the schedule after their rewrite.")
-                    long waiting,
-            @JsonPropertyDescription(
-                            "The number of matching volumes that cannot get it; the cluster's health says why.")
-                    long blocked,
-            @JsonPropertyDescription("Those whose last run had an error.") long failing) {
-
-        static SelectorVolumes of(SelectorStatus status) {
-            return new SelectorVolumes(
-                    status.matching(),
-                    status.scheduled(),
-                    status.own(),
-                    status.waiting(),
-                    status.blocked(),
-                    status.failing());
-        }
-    }
 
     record NewSnapshotSelector(
             @JsonPropertyDescription(LABELS) Map<String, String> labels,
@@ -213,15 +186,7 @@ public final class SelectorRoutes {
                                 "get" + name,
                                 Access.READ_CLUSTER,
                                 "Shows a selector of " + kind.word() + " schedules.")
-                        .answers(
-                                200,
-                                type,
-                                call ->
-                                        view.apply(call)
-                                                .apply(
-                                                        find(call, kind)
-                                                                .orElseThrow(
-                                                                        () -> notFound(call)))),
+                        .answers(200, type, call -> view.apply(call).apply(require(call, kind))),
                 Route.of(
                                 "DELETE " + path + "/{selector}",
                                 "remove" + name,
@@ -240,6 +205,10 @@ public final class SelectorRoutes {
     private static Optional<SelectorStatus> find(Call call, Kind kind) {
         long id = call.number("selector");
         return list(call, kind).stream().filter(status -> status.row().id() == id).findFirst();
+    }
+
+    private static SelectorStatus require(Call call, Kind kind) {
+        return find(call, kind).orElseThrow(() -> notFound(call));
     }
 
     private static SnapshotSelector setSnapshotSelector(Call call, NewSnapshotSelector wanted) {
@@ -292,7 +261,7 @@ public final class SelectorRoutes {
     }
 
     private Job run(Call call) {
-        SelectorRow row = find(call, Kind.BACKUP).orElseThrow(() -> notFound(call)).row();
+        SelectorRow row = require(call, Kind.BACKUP).row();
         String store = row.settings().backup().orElseThrow().store();
         if (settings.offered(call).nameAt(store).isEmpty()) {
             throw new StorageException(

@@ -63,7 +63,7 @@ public final class SnapshotRoutes {
     record SnapshotGroup(List<Snapshot> snapshots) implements Located {
         @Override
         public String location() {
-            return "/v1/snapshot-groups/" + snapshots.getFirst().id();
+            return "/v1/snapshot-groups/" + snapshots.getFirst().row().id();
         }
     }
 
@@ -91,7 +91,9 @@ public final class SnapshotRoutes {
                                 "Lists a volume's snapshots, oldest first.")
                         .lists(
                                 Snapshot.class,
-                                call -> call.paging().of(all(call), row -> Paging.key(row.id()))),
+                                call ->
+                                        call.paging()
+                                                .of(all(call), one -> Paging.key(one.row().id()))),
                 Route.of(
                                 "POST " + ALL,
                                 "createSnapshot",
@@ -195,7 +197,7 @@ public final class SnapshotRoutes {
                 page.snapshots().stream()
                         .filter(found -> ListFilters.hasLabel(call, found.labels()))
                         .map(Snapshot::of)
-                        .filter(snapshot -> id == 0 || snapshot.id() == id)
+                        .filter(snapshot -> id == 0 || snapshot.row().id() == id)
                         .toList(),
                 page.next());
     }
@@ -206,8 +208,9 @@ public final class SnapshotRoutes {
                 new LabelledSnapshots(call.cluster())
                         .find("", id == 0 ? -1 : id).stream()
                                 .map(Snapshot::of)
-                                .filter(snapshot -> snapshot.group() == 0 || snapshot.group() == id)
-                                .sorted(Comparator.comparingLong(Snapshot::id))
+                                .filter(snapshot ->
+                                        snapshot.row().group() == 0 || snapshot.row().group() == id)
+                                .sorted(Comparator.comparingLong(snapshot -> snapshot.row().id()))
                                 .toList();
         if (members.isEmpty()) {
             throw new StorageException(ErrorCode.NOT_FOUND, "there is no snapshot group " + id);

@@ -9,7 +9,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.ScheduleSettings;
@@ -25,7 +24,6 @@ import io.ashlar.ops.cli.session.Confirmation;
 import io.ashlar.ops.cli.session.CopyProgress;
 import io.ashlar.ops.cli.session.LongRunning;
 import io.ashlar.ops.cli.session.Session;
-import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.SpaceQueries;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.machine.MarkReport;
@@ -123,8 +121,7 @@ public record SnapshotCommands(Session session, Confirmation confirmation) {
 
     private static Report report(MetadataClient metadata, Optional<String> volume) {
         if (volume.isPresent()) {
-            Answer shown = metadata.ask(new ShowVolume(volume.get(), /* retained= */ true));
-            VolumeView view = Answers.expect(shown, Answer.Volume.class).view();
+            VolumeView view = metadata.volumeOrRetained(volume.get());
             return sized(metadata, SnapshotsReport.of(view, Instant.now()), view.snapshots());
         }
         List<SnapshotRow> all =
