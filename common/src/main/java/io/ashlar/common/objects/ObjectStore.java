@@ -34,9 +34,6 @@ public interface ObjectStore extends AutoCloseable {
     /** Creates or replaces an object. */
     void write(String name, byte[] bytes);
 
-    /** Creates an object unless it exists, and returns whether it did so. */
-    boolean create(String name, byte[] bytes);
-
     /** Lists the objects whose names have this prefix, sorted by name. */
     List<Entry> list(String prefix);
 

@@ -1,6 +1,5 @@
 package io.ashlar.stores;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
 import java.util.ArrayList;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +34,6 @@ import software.amazon.awssdk.utils.Md5Utils;
  * goes through {@link Retries}.
  */
 final class S3Store implements ObjectStore {
-
-    private static final int CONFLICT = 409;
-    private static final int PRECONDITION_FAILED = 412;
     private static final int DELETE_BATCH = 1000;
     private static final String NO_SUCH_KEY = "NoSuchKey";
 
@@ -88,52 +83,22 @@ final class S3Store implements ObjectStore {
         return GetObjectRequest.builder().bucket(bucket).key(prefix + name);
     }
 
+    /**
+     * Sends an MD5 checksum. S3 Object Lock requires a checksum, and MD5 is the only one that all
+     * servers support.
+     */
     @Override
     public void write(String name, byte[] bytes) {
-        PutObjectRequest put = put(name, bytes).build();
+        PutObjectRequest put =
+                PutObjectRequest.builder()
+                        .bucket(bucket)
+                        .key(prefix + name)
+                        .contentMD5(Md5Utils.md5AsBase64(bytes))
+                        .build();
         retries.run(
                 S3Operation.WRITE,
                 put.key(),
                 attempt -> client.putObject(put, body(bytes, attempt)));
-    }
-
-    /** Relies on {@code If-None-Match}, which some servers ignore or refuse. */
-    @Override
-    public boolean create(String name, byte[] bytes) {
-        PutObjectRequest put = put(name, bytes).ifNoneMatch("*").build();
-        AtomicInteger attempts = new AtomicInteger();
-        return retries.run(
-                S3Operation.WRITE,
-                put.key(),
-                attempt -> {
-                    boolean repeated = attempts.getAndIncrement() > 0;
-                    try {
-                        client.putObject(put, body(bytes, attempt));
-                        return true;
-                    } catch (S3Exception e) {
-                        if (e.statusCode() != PRECONDITION_FAILED && e.statusCode() != CONFLICT) {
-                            throw e;
-                        }
-                        if (repeated) {
-                            throw new StorageException(
-                                    ErrorCode.UNAVAILABLE,
-                                    "the object exists, perhaps from an earlier attempt whose response was lost",
-                                    e);
-                        }
-                        return false;
-                    }
-                });
-    }
-
-    /**
-     * Builds a PUT request with an MD5 checksum. S3 Object Lock requires a checksum, and MD5 is the
-     * only one that all servers support.
-     */
-    private PutObjectRequest.Builder put(String name, byte[] bytes) {
-        return PutObjectRequest.builder()
-                .bucket(bucket)
-                .key(prefix + name)
-                .contentMD5(Md5Utils.md5AsBase64(bytes));
     }
 
     private static RequestBody body(byte[] bytes, Attempt attempt) {

@@ -7,7 +7,6 @@ import static io.ashlar.stores.BucketServer.truncated;
 import static io.ashlar.stores.BucketServer.withHeader;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +14,6 @@ import com.sun.management.ThreadMXBean;
 import com.sun.net.httpserver.HttpHandler;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.objects.ObjectStore;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
@@ -71,24 +69,6 @@ class S3StoreTest extends OnBucket {
         store.write("db/lock-a.b_c", new byte[0]);
         assertArrayEquals(new byte[0], store.read("db/lock-a.b_c"));
         assertEquals(0, store.list("db/lock").getFirst().bytes());
-    }
-
-    @Test
-    void createsAnObjectOnce() {
-        assertTrue(store.create("lock", new byte[] {1}));
-        assertFalse(store.create("lock", new byte[] {2}));
-        assertArrayEquals(new byte[] {1}, store.read("lock"));
-    }
-
-    @Test
-    void aCreationWhoseResponseWasLostIsNotReportedAsRefused() {
-        server.next(
-                1,
-                exchange -> {
-                    server.objects().put("nightly/lock", exchange.getRequestBody().readAllBytes());
-                    throw new IOException("the response is lost");
-                });
-        fails(ErrorCode.UNAVAILABLE, () -> store.create("lock", new byte[] {1}), "was lost");
     }
 
     @Test

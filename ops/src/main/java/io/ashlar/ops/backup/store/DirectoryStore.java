@@ -168,21 +168,6 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    @Override
-    public boolean create(String name, byte[] bytes) {
-        Path file = file(name);
-        try {
-            closeOlderDirectories(name);
-            makeParent(file);
-            writeDurably(file, bytes);
-            return true;
-        } catch (FileAlreadyExistsException e) {
-            return false;
-        } catch (IOException e) {
-            throw failed(e);
-        }
-    }
-
     /**
      * Closes all directories of the store to other users, if the one of this object is still open,
      * as 0.3.0 left it. The root and what else it holds belong to the operator.

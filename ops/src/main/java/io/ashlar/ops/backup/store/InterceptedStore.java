@@ -45,11 +45,6 @@ final class InterceptedStore implements ObjectStore {
     }
 
     @Override
-    public boolean create(String name, byte[] bytes) {
-        return interceptor.change(() -> store.create(name, bytes));
-    }
-
-    @Override
     public List<Entry> list(String prefix) {
         return interceptor.read(() -> store.list(prefix));
     }

@@ -28,11 +28,6 @@ class ForwardingStore implements ObjectStore {
     }
 
     @Override
-    public boolean create(String name, byte[] bytes) {
-        return other.create(name, bytes);
-    }
-
-    @Override
     public List<Entry> list(String prefix) {
         return other.list(prefix);
     }

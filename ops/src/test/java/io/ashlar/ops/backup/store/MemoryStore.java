@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
-/** A store in memory, with a clock that advances with each write. It has no conditional write. */
+/** A store in memory, with a clock that advances with each write. */
 final class MemoryStore implements ObjectStore, InstantSource {
     static final Instant START = Instant.parse("2026-03-02T00:00:00Z");
 
@@ -81,11 +81,6 @@ final class MemoryStore implements ObjectStore, InstantSource {
     public synchronized void write(String name, byte[] bytes) {
         now = now.plusSeconds(6);
         objects.put(name, new Stored(bytes.clone(), now));
-    }
-
-    @Override
-    public boolean create(String name, byte[] bytes) {
-        throw new UnsupportedOperationException("conditional writes are not implemented");
     }
 
     @Override

@@ -62,11 +62,6 @@ final class OffHeapStore implements ObjectStore {
     }
 
     @Override
-    public boolean create(String name, byte[] bytes) {
-        throw new UnsupportedOperationException("conditional writes are not implemented");
-    }
-
-    @Override
     public List<Entry> list(String prefix) {
         List<Entry> entries = new ArrayList<>();
         try (RocksIterator objects = sizes.newIterator()) {

@@ -250,7 +250,7 @@ class VolumeLockTest {
         private Taker() {}
 
         public static void main(String[] args) {
-            new DirectoryStore(Path.of(args[0])).create("db/lock", new byte[36]);
+            new DirectoryStore(Path.of(args[0])).write("db/lock", new byte[36]);
         }
     }
 
