@@ -15,12 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Verifies the backups in a store and repairs damaged ones. */
-public final class BackupChecks {
-    private final Backups backups;
-
-    public BackupChecks(Backups backups) {
-        this.backups = backups;
-    }
+public record BackupChecks(Backups backups) {
 
     /**
      * Verifies one backup, all backups of a volume, or the whole store.

@@ -40,43 +40,24 @@ import java.util.function.Supplier;
 /**
  * Creates and repairs backups. To back up a volume's current content, it takes a temporary
  * snapshot. It deletes that snapshot afterwards, even on failure or JVM shutdown.
+ *
+ * @param request the same for all attempts at one backup, so that each takes over the hold that the
+ *     last has left
  */
-public final class BackupCreation {
+public record BackupCreation(
+        ClusterAccess cluster,
+        UUID request,
+        BackupOwner owner,
+        String store,
+        Supplier<Progress> newProgress,
+        Consumer<String> warnings,
+        Consumer<String> errors) {
     /** Writes a snapshot to the store. */
     private interface SaveOperation {
         Backup save(ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress);
     }
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
-
-    private final ClusterAccess cluster;
-    private final Consumer<String> errors;
-    private final Supplier<Progress> newProgress;
-    private final String store;
-    private final Consumer<String> warnings;
-    private final UUID request;
-    private final BackupOwner owner;
-
-    /**
-     * All attempts at one backup have the same {@code request}, so each takes over the hold that
-     * the last has left.
-     */
-    public BackupCreation(
-            ClusterAccess cluster,
-            UUID request,
-            BackupOwner owner,
-            String store,
-            Supplier<Progress> newProgress,
-            Consumer<String> warnings,
-            Consumer<String> errors) {
-        this.request = request;
-        this.owner = owner;
-        this.store = store;
-        this.warnings = warnings;
-        this.cluster = cluster;
-        this.errors = errors;
-        this.newProgress = newProgress;
-    }
 
     /** Backs up the snapshot {@code VOLUME@NAME}, or a volume's current content. */
     public Backup create(Backups backups, String target, boolean full) {

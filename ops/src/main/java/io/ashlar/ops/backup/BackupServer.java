@@ -31,19 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Serves one backup as a read-only NBD export, and holds it meanwhile. */
-public final class BackupServer {
-    private final Backups backups;
-    private final Backup backup;
-    private final boolean skipUnreadable;
-    private final Consumer<String> warnings;
-
-    public BackupServer(
-            Backups backups, Backup backup, boolean skipUnreadable, Consumer<String> warnings) {
-        this.backups = backups;
-        this.backup = backup;
-        this.skipUnreadable = skipUnreadable;
-        this.warnings = warnings;
-    }
+public record BackupServer(
+        Backups backups, Backup backup, boolean skipUnreadable, Consumer<String> warnings) {
 
     /**
      * Listens on TCP or else on the socket, until the process ends or the thread is interrupted.

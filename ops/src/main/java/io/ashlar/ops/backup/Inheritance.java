@@ -34,28 +34,13 @@ import java.util.stream.Collectors;
  * saved one, and warns of each that it does not get. This follows the copy, and precedes the end of
  * the rewrite. Every step can be repeated, and none fails the restore.
  */
-final class Inheritance {
-    private final ClusterAccess cluster;
-    private final BackupStoreAccess store;
-    private final Backup backup;
-    private final Backups.Original saved;
-    private final RestoreOptions options;
-    private final Consumer<String> warnings;
-
-    Inheritance(
-            ClusterAccess cluster,
-            BackupStoreAccess store,
-            Backup backup,
-            Backups.Original saved,
-            RestoreOptions options,
-            Consumer<String> warnings) {
-        this.cluster = cluster;
-        this.store = store;
-        this.backup = backup;
-        this.saved = saved;
-        this.options = options;
-        this.warnings = warnings;
-    }
+record Inheritance(
+        ClusterAccess cluster,
+        BackupStoreAccess store,
+        Backup backup,
+        Backups.Original saved,
+        RestoreOptions options,
+        Consumer<String> warnings) {
 
     /** Completes a volume that the restore has created. */
     void complete(VolumeRow created) {

@@ -8,24 +8,11 @@ import java.util.function.Consumer;
 /**
  * Deletes the volume that was created for a restore if the restore fails or is interrupted, so that
  * no partly restored volume is left behind.
+ *
+ * @param deletion deletes the volume, or throws
+ * @param errors receives a message for the user if the deletion fails during JVM shutdown
  */
-final class NewVolumeGuard {
-
-    private final String name;
-    private final Runnable deletion;
-    private final Consumer<String> errors;
-
-    /**
-     * Creates a guard for one volume.
-     *
-     * @param deletion deletes the volume, or throws
-     * @param errors receives a message for the user if the deletion fails during JVM shutdown
-     */
-    NewVolumeGuard(String name, Runnable deletion, Consumer<String> errors) {
-        this.name = name;
-        this.deletion = deletion;
-        this.errors = errors;
-    }
+record NewVolumeGuard(String name, Runnable deletion, Consumer<String> errors) {
 
     /**
      * Runs the writer, and deletes the volume if that fails or the JVM shuts down.

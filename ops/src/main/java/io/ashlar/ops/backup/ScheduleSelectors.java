@@ -27,20 +27,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Sets, lists and removes the selectors of snapshot schedules, or those of backup schedules. */
-public final class ScheduleSelectors {
+public record ScheduleSelectors(MetadataClient metadata, ScheduleSettings.Kind kind) {
 
     /** Labels may change all the time. After this many steps, the rest is left to the leader. */
     private static final int MAX_STEPS = 1000;
-
-    private final MetadataClient metadata;
-
-    private final ScheduleSettings.Kind kind;
-
-    public ScheduleSelectors(MetadataClient metadata, ScheduleSettings.Kind kind) {
-        this.metadata = metadata;
-
-        this.kind = kind;
-    }
 
     /** Creates or changes a selector. The leader then applies it. */
     public void set(Map<String, String> labels, ScheduleSettings settings) {

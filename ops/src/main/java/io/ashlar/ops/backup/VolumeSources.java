@@ -37,18 +37,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Finds, starts, changes and abandons the external sources of volumes. */
-public final class VolumeSources {
+public record VolumeSources(ClusterAccess cluster) {
 
     /** How long the runners may fail to open a new source. Each of several gets a few seconds. */
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(12);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-
-    private final ClusterAccess cluster;
-
-    public VolumeSources(ClusterAccess cluster) {
-        this.cluster = cluster;
-    }
 
     /** Lists all sources. */
     public static List<SourceStatus> list(MetadataClient metadata) {

@@ -14,14 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /** Finds snapshots with their labels, and changes those. */
-public final class LabelledSnapshots {
+public record LabelledSnapshots(MetadataClient metadata) {
     private static final int PAGE = 1000;
-
-    private final MetadataClient metadata;
-
-    public LabelledSnapshots(MetadataClient metadata) {
-        this.metadata = metadata;
-    }
 
     /** Reads all pages of a {@link Query.FindSnapshots}. */
     public List<FoundSnapshot> find(String prefix, long id) {

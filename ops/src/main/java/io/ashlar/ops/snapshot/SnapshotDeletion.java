@@ -13,13 +13,7 @@ import java.util.function.Consumer;
  * Deletes a snapshot. If a process that held it was killed just now, this waits until its
  * heartbeats have timed out.
  */
-public final class SnapshotDeletion {
-
-    private final MetadataClient metadata;
-
-    public SnapshotDeletion(MetadataClient metadata) {
-        this.metadata = metadata;
-    }
+public record SnapshotDeletion(MetadataClient metadata) {
 
     public void run(SnapshotName name) {
         Heartbeats.outwait(() ->

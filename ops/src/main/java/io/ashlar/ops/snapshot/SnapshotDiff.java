@@ -11,13 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Lists the ranges that changed between two snapshots of a volume, without reading their data. */
-public final class SnapshotDiff {
-
-    private final ClusterAccess cluster;
-
-    public SnapshotDiff(ClusterAccess cluster) {
-        this.cluster = cluster;
-    }
+public record SnapshotDiff(ClusterAccess cluster) {
 
     /**
      * Compares two snapshots.

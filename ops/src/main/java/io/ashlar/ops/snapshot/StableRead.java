@@ -13,21 +13,14 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Lets a process read one instant of a volume, from a snapshot that it holds meanwhile. */
-public final class StableRead {
+/**
+ * Lets a process read one instant of a volume, from a snapshot that it holds meanwhile.
+ *
+ * @param purpose one word, which names the hold and the temporary snapshot
+ */
+public record StableRead(ClusterAccess cluster, String purpose, Consumer<String> warnings) {
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
-
-    private final ClusterAccess cluster;
-    private final String purpose;
-    private final Consumer<String> warnings;
-
-    /** {@code purpose} is one word, which names the hold and the temporary snapshot. */
-    public StableRead(ClusterAccess cluster, String purpose, Consumer<String> warnings) {
-        this.cluster = cluster;
-        this.purpose = purpose;
-        this.warnings = warnings;
-    }
 
     /**
      * Calls {@code read} with the snapshot {@code VOLUME@NAME}, or with a temporary snapshot of

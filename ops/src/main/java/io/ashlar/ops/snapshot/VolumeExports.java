@@ -22,13 +22,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Looks up volumes and snapshots by name, and opens their NBD exports. */
-public final class VolumeExports {
-
-    private final ClusterAccess cluster;
-
-    public VolumeExports(ClusterAccess cluster) {
-        this.cluster = cluster;
-    }
+public record VolumeExports(ClusterAccess cluster) {
 
     /**
      * Parses {@code VOLUME@NAME}.

@@ -37,7 +37,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /** The routes that show, finish and undo a volume's revert, restore or import. */
-public final class RewriteRoutes {
+public record RewriteRoutes(ApiSettings settings, JobRunner jobs) {
 
     private static final String ONE = "/v1/volumes/{volume}/rewrite";
 
@@ -50,14 +50,6 @@ public final class RewriteRoutes {
             @JsonPropertyDescription("The snapshot that keeps the volume's previous content.")
                     Optional<String> keptSnapshot,
             @JsonPropertyDescription("Whether there is a way back.") boolean undoable) {}
-
-    private final ApiSettings settings;
-    private final JobRunner jobs;
-
-    public RewriteRoutes(ApiSettings settings, JobRunner jobs) {
-        this.settings = settings;
-        this.jobs = jobs;
-    }
 
     public List<Route> routes() {
         return List.of(

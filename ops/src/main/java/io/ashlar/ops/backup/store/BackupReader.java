@@ -16,15 +16,9 @@ import java.util.regex.Pattern;
  * Another command that prunes the store at the same time may therefore move a backup's data or
  * delete the backup. This class detects both cases, and does not report them as damage.
  */
-final class BackupReader {
+record BackupReader(VolumeStore store) {
     private static final Pattern DATED =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d-\\d\\d-\\d\\dZ");
-
-    private final VolumeStore store;
-
-    BackupReader(VolumeStore store) {
-        this.store = store;
-    }
 
     /** The backup with this name, or the newest. */
     Backup find(Optional<String> name, Optional<ClusterId> own) {

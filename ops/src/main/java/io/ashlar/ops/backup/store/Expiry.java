@@ -16,27 +16,13 @@ import java.util.stream.Collectors;
 
 /**
  * Decides which backups have expired under a {@link BackupTask.Keep}. It deletes nothing itself.
+ *
+ * @param deletable tests whether a backup will really be deleted if it has expired
  */
-final class Expiry {
+record Expiry(
+        BackupTask.Keep retention, BackupHealth health, Predicate<Backup> deletable, Instant now) {
     private static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
     private static final BackupTask.Keep NEWEST = BackupTask.Keep.newest(1);
-
-    private final BackupTask.Keep retention;
-    private final BackupHealth health;
-    private final Predicate<Backup> deletable;
-    private final Instant now;
-
-    /** {@code deletable} tests whether a backup will really be deleted if it has expired. */
-    Expiry(
-            BackupTask.Keep retention,
-            BackupHealth health,
-            Predicate<Backup> deletable,
-            Instant now) {
-        this.retention = retention;
-        this.health = health;
-        this.deletable = deletable;
-        this.now = now;
-    }
 
     /**
      * Returns the expired backups among {@code roots}, which must be sorted as in {@link Roots}.

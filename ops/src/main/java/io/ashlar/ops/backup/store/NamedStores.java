@@ -15,12 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Looks up the backup stores that are registered in a cluster. */
-public final class NamedStores {
-    private final ClusterAccess cluster;
-
-    public NamedStores(ClusterAccess cluster) {
-        this.cluster = cluster;
-    }
+public record NamedStores(ClusterAccess cluster) {
 
     /** Lists the stores, without their secrets. */
     public List<StoreRow> list() {

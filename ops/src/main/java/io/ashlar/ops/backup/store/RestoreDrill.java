@@ -14,8 +14,12 @@ import java.util.function.Function;
  * Restores the newest backup of a volume to a temporary volume, reads that back, and compares the
  * two. The restore is the one that users run: it checks every frame against the checksum or
  * authentication tag that was stored with it. One thread calls it.
+ *
+ * @param owner describes the drill in the hold that keeps its backup from being pruned
+ * @param targets creates the temporary volume for a backup
  */
-public final class RestoreDrill {
+public record RestoreDrill(
+        Backups backups, UUID holdId, String owner, Function<Backup, DrillTarget> targets) {
     /** How often the newest backup is chosen, because a pruning may delete it before it is held. */
     private static final int ATTEMPTS = 3;
 
@@ -34,25 +38,6 @@ public final class RestoreDrill {
         private Damaged(String message) {
             super(message);
         }
-    }
-
-    private final Backups backups;
-    private final UUID holdId;
-    private final String owner;
-    private final Function<Backup, DrillTarget> targets;
-
-    /**
-     * Prepares a drill.
-     *
-     * @param owner describes the drill in the hold that keeps its backup from being pruned
-     * @param targets creates the temporary volume for a backup
-     */
-    public RestoreDrill(
-            Backups backups, UUID holdId, String owner, Function<Backup, DrillTarget> targets) {
-        this.backups = backups;
-        this.holdId = holdId;
-        this.owner = owner;
-        this.targets = targets;
     }
 
     /**

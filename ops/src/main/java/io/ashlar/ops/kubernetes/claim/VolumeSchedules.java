@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Manages the labels and schedules that a volume has from its storage class. */
-final class VolumeSchedules {
+record VolumeSchedules(ClusterCalls cluster) {
 
     /** The period of the snapshot schedule that the volume's class has set. */
     private static final String SNAPSHOT_LABEL = ClaimName.LABEL_PREFIX + "snapshot-every";
@@ -39,12 +39,6 @@ final class VolumeSchedules {
      * store's location, because more users can read labels than schedules.
      */
     private static final String STORE_LABEL = ClaimName.LABEL_PREFIX + "default-store";
-
-    private final ClusterCalls cluster;
-
-    VolumeSchedules(ClusterCalls cluster) {
-        this.cluster = cluster;
-    }
 
     /**
      * Sets the labels first, because the first backup starts at once and records them. Every step

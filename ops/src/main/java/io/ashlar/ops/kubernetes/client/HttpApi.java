@@ -29,21 +29,14 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Calls the API server. It reads the service account's token and CA certificate for each request,
  * because the kubelet replaces them.
+ *
+ * @param account a directory with the files {@code token} and {@code ca.crt}
  */
-public final class HttpApi implements Api {
+public record HttpApi(URI server, Path account) implements Api {
 
     private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(15).toMillis();
     private static final int PAGE = 200;
     private static final int MAX_ERROR_BYTES = 4096;
-
-    private final URI server;
-    private final Path account;
-
-    /** {@code account} is a directory with the files {@code token} and {@code ca.crt}. */
-    public HttpApi(URI server, Path account) {
-        this.server = server;
-        this.account = account;
-    }
 
     @Override
     public Optional<ObjectNode> get(Ref object) {

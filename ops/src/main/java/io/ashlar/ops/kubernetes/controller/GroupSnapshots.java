@@ -25,17 +25,7 @@ import java.util.TreeSet;
  * The CSI GroupController service: snapshots of several volumes at one instant. All snapshots of a
  * group have the group's id as their name, so the driver stores nothing else about it.
  */
-public final class GroupSnapshots {
-
-    private final ClusterCalls cluster;
-    private final Snapshots snapshots;
-    private final OperationLocks locks;
-
-    public GroupSnapshots(ClusterCalls cluster, Snapshots snapshots, OperationLocks locks) {
-        this.cluster = cluster;
-        this.snapshots = snapshots;
-        this.locks = locks;
-    }
+public record GroupSnapshots(ClusterCalls cluster, Snapshots snapshots, OperationLocks locks) {
 
     public void addTo(Methods methods) {
         methods.add(

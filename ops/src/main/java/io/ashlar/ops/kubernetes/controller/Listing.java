@@ -25,16 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The Controller calls that list volumes and report their condition. */
-public final class Listing {
+public record Listing(ClusterCalls cluster) {
 
     /** Prefix of a page token, which continues with the name of the last volume returned. */
     private static final String AFTER = "after:";
-
-    private final ClusterCalls cluster;
-
-    public Listing(ClusterCalls cluster) {
-        this.cluster = cluster;
-    }
 
     public void addTo(Methods methods) {
         methods.add(ListVolumesRequest.parser(), this::list);

@@ -30,16 +30,10 @@ import java.util.function.Consumer;
  * The CSI SnapshotMetadata service: streams the allocated ranges of a snapshot, or those that
  * differ between two snapshots. A stream that ends without an error is complete.
  */
-public final class SnapshotMetadata {
+public record SnapshotMetadata(ClusterCalls cluster) {
 
     /** The most ranges in one response, which keeps it far below gRPC's limit of 4 MiB. */
     private static final int MAX_RESULTS = 4096;
-
-    private final ClusterCalls cluster;
-
-    public SnapshotMetadata(ClusterCalls cluster) {
-        this.cluster = cluster;
-    }
 
     public void addTo(Methods methods) {
         methods.addStream(GetMetadataAllocatedRequest.parser(), this::allocated);

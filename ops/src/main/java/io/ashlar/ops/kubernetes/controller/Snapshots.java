@@ -24,17 +24,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The Controller calls that create, list and delete snapshots. */
-public final class Snapshots {
+public record Snapshots(ClusterCalls cluster, OperationLocks locks) {
 
     private static final int MAX_ID_LENGTH = 128;
-
-    private final ClusterCalls cluster;
-    private final OperationLocks locks;
-
-    public Snapshots(ClusterCalls cluster, OperationLocks locks) {
-        this.cluster = cluster;
-        this.locks = locks;
-    }
 
     public void addTo(Methods methods) {
         methods.add(CreateSnapshotRequest.parser(), this::create);

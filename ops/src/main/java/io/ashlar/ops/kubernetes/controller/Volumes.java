@@ -57,31 +57,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The Controller calls that create, clone, change and delete volumes. */
-public final class Volumes {
-
-    private final ClusterCalls cluster;
-
-    private final Zones zones;
-    private final Supplier<MasterKeys> keys;
-    private final OperationLocks locks;
-    private final Claims claims;
-    private final Sharing sharing;
-
-    public Volumes(
-            ClusterCalls cluster,
-            Zones zones,
-            Supplier<MasterKeys> keys,
-            OperationLocks locks,
-            Claims claims,
-            Sharing sharing) {
-        this.sharing = sharing;
-        this.claims = claims;
-        this.zones = zones;
-        this.cluster = cluster;
-
-        this.keys = keys;
-        this.locks = locks;
-    }
+public record Volumes(
+        ClusterCalls cluster,
+        Zones zones,
+        Supplier<MasterKeys> keys,
+        OperationLocks locks,
+        Claims claims,
+        Sharing sharing) {
 
     public void addTo(Methods methods) {
         methods.add(CreateVolumeRequest.parser(), this::create);

@@ -32,26 +32,14 @@ import java.util.stream.Stream;
  * <p>A node that attaches with NVMe gets an {@link NvmeTarget}, and connects as a {@link NodeNqn}.
  * The server that admits it fences the earlier nodes first.
  */
-public final class Publishing {
+public record Publishing(
+        ClusterCalls cluster, OperationLocks locks, Sharing sharing, Optional<Api> kubernetes) {
 
     /** Prefix of this driver's node ids, which distinguishes them from other drivers' ids. */
     public static final String NODE = "node:";
 
     /** Key in the publish context for the NBD export name that the node must use. */
     public static final String EXPORT = "export";
-
-    private final ClusterCalls cluster;
-    private final OperationLocks locks;
-    private final Sharing sharing;
-    private final Optional<Api> kubernetes;
-
-    public Publishing(
-            ClusterCalls cluster, OperationLocks locks, Sharing sharing, Optional<Api> kubernetes) {
-        this.kubernetes = kubernetes;
-        this.sharing = sharing;
-        this.cluster = cluster;
-        this.locks = locks;
-    }
 
     /** The id of a node that attaches with NVMe. */
     public static String nvmeNodeId(String name) {

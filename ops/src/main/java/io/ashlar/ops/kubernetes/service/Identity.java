@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The CSI Identity service: the driver's name, capabilities and readiness. */
-public final class Identity {
+public record Identity(boolean controller, Zones zones) {
 
     /** The name under which Kubernetes knows the driver. */
     public static final String DRIVER = "csi.ashlar.io";
@@ -27,14 +27,6 @@ public final class Identity {
      * until then, so a claim would wait without an event that names the cause.
      */
     private static final BoolValue READY = BoolValue.of(true);
-
-    private final boolean controller;
-    private final Zones zones;
-
-    public Identity(boolean controller, Zones zones) {
-        this.controller = controller;
-        this.zones = zones;
-    }
 
     public void addTo(Methods methods) {
         methods.add(

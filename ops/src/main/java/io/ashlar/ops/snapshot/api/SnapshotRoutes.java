@@ -44,7 +44,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** The routes that take, list, clone and delete snapshots, and revert volumes to them. */
-public final class SnapshotRoutes {
+public record SnapshotRoutes(JobRunner jobs) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String ALL = "/v1/volumes/{volume}/snapshots";
@@ -75,12 +75,6 @@ public final class SnapshotRoutes {
             @JsonPropertyDescription("`zstd` or `off`. By default, the parent's setting.")
                     Optional<String> compression,
             Optional<Map<String, String>> labels) {}
-
-    private final JobRunner jobs;
-
-    public SnapshotRoutes(JobRunner jobs) {
-        this.jobs = jobs;
-    }
 
     public List<Route> routes() {
         return List.of(
