@@ -131,12 +131,7 @@ public final class Driver implements AutoCloseable {
             Claims claims = claims(cluster, keys, locks, further, stops);
             Sharing sharing = sharing(cluster, further, stops);
             new Volumes(cluster, zones, keys, locks, claims, sharing).addTo(methods);
-            new Publishing(
-                            cluster,
-                            locks,
-                            sharing,
-                            further.kubernetes().map(DriverOptions.ApiServer::connect))
-                    .addTo(methods);
+            new Publishing(cluster, locks, sharing, further.kubernetes()).addTo(methods);
             Snapshots snapshots = new Snapshots(cluster, locks);
             snapshots.addTo(methods);
             new GroupSnapshots(cluster, snapshots, locks).addTo(methods);
@@ -194,8 +189,7 @@ public final class Driver implements AutoCloseable {
         Restores restores =
                 new Restores(cluster, () -> Volumes.newKey(keys), options.restoreWait());
         stops.add(restores::close);
-        Optional<Kubernetes> kubernetes =
-                options.kubernetes().map(api -> new Kubernetes(api.connect()));
+        Optional<Kubernetes> kubernetes = options.kubernetes().map(Kubernetes::new);
         kubernetes.ifPresent(api -> {
             ClaimMonitor monitor =
                     new ClaimMonitor(
@@ -248,8 +242,7 @@ public final class Driver implements AutoCloseable {
             return Sharing.NONE;
         }
         DriverOptions.ShareOptions given = options.shares().get();
-        ShareStore store =
-                new ShareStore(options.kubernetes().orElseThrow().connect(), given.namespace());
+        ShareStore store = new ShareStore(options.kubernetes().orElseThrow(), given.namespace());
         Shares shares =
                 new Shares(
                         cluster,

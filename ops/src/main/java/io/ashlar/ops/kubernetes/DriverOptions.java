@@ -3,10 +3,7 @@ package io.ashlar.ops.kubernetes;
 import io.ashlar.common.config.Period;
 import io.ashlar.ops.backup.store.BackupStoreAccess;
 import io.ashlar.ops.kubernetes.client.Api;
-import io.ashlar.ops.kubernetes.client.HttpApi;
 import io.ashlar.ops.kubernetes.node.NodeKey;
-import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param shares present if the controller runs NFS servers; it needs {@code kubernetes}
  */
 public record DriverOptions(
-        Optional<ApiServer> kubernetes,
+        Optional<Api> kubernetes,
         Optional<BackupStoreAccess> store,
         Set<String> allowedRestores,
         Duration restoreWait,
@@ -35,17 +32,6 @@ public record DriverOptions(
      * It is below the default timeout of csi-provisioner, so that the progress reaches the claim.
      */
     public static final Duration RESTORE_WAIT = Duration.ofSeconds(8);
-
-    /**
-     * A Kubernetes API server.
-     *
-     * @param account a directory with the files {@code token} and {@code ca.crt}
-     */
-    public record ApiServer(URI address, Path account) {
-        public Api connect() {
-            return new HttpApi(address, account);
-        }
-    }
 
     /**
      * The namespace and the pod template of the NFS servers.

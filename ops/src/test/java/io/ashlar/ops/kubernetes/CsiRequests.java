@@ -9,6 +9,9 @@ import csi.v1.Csi.VolumeCapability.AccessMode.Mode;
 import csi.v1.Csi.VolumeCapability.BlockVolume;
 import csi.v1.Csi.VolumeCapability.MountVolume;
 import csi.v1.Csi.VolumeContentSource;
+import io.ashlar.ops.kubernetes.service.Methods;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -67,5 +70,12 @@ public final class CsiRequests {
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Makes a call that has one response. */
+    public static byte[] call(Methods methods, String method, byte[] request) {
+        List<byte[]> responses = new ArrayList<>();
+        methods.stream(method, request, responses::add);
+        return responses.getFirst();
     }
 }

@@ -3,6 +3,8 @@ package io.ashlar.ops.kubernetes;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.ops.json.Json;
+import io.ashlar.ops.kubernetes.client.Api;
+import io.ashlar.ops.kubernetes.client.HttpApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -48,8 +50,8 @@ public final class FakeApiServer implements AutoCloseable {
         server.start();
     }
 
-    public DriverOptions.ApiServer address() {
-        return new DriverOptions.ApiServer(
+    public Api client() {
+        return new HttpApi(
                 URI.create("http://127.0.0.1:" + server.getAddress().getPort()), account);
     }
 

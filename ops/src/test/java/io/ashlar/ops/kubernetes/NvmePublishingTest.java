@@ -76,13 +76,15 @@ class NvmePublishingTest {
                         .setVolumeCapability(BLOCK)
                         .build()
                         .toByteArray();
-        byte[] response = methods.call("csi.v1.Controller/ControllerPublishVolume", request);
+        byte[] response =
+                CsiRequests.call(methods, "csi.v1.Controller/ControllerPublishVolume", request);
         return CsiRequests.parse(ControllerPublishVolumeResponse.parser(), response)
                 .getPublishContextMap();
     }
 
     private void unpublish(String node) {
-        methods.call(
+        CsiRequests.call(
+                methods,
                 "csi.v1.Controller/ControllerUnpublishVolume",
                 ControllerUnpublishVolumeRequest.newBuilder()
                         .setVolumeId("data")

@@ -78,7 +78,7 @@ class CsiRestoreIT {
         return new EmbeddedController(
                 cluster,
                 new DriverOptions(
-                        Optional.of(api.address()),
+                        Optional.of(api.client()),
                         Optional.of(new BackupStoreAccess(store.toString(), Optional.of(key))),
                         Set.of(),
                         Duration.ZERO,

@@ -78,7 +78,8 @@ final class EmbeddedController implements MetadataClient {
 
     private Optional<byte[]> attempt(String method, Message request) {
         try {
-            return Optional.of(driver.methods().call("csi.v1." + method, request.toByteArray()));
+            return Optional.of(
+                    CsiRequests.call(driver.methods(), "csi.v1." + method, request.toByteArray()));
         } catch (CallFailure e) {
             if (!e.status().equals(Status.ABORTED) && !e.status().equals(Status.UNAVAILABLE)) {
                 throw e;
@@ -110,7 +111,8 @@ final class EmbeddedController implements MetadataClient {
                 LIMIT,
                 () -> {
                     try {
-                        driver.methods().call("csi.v1." + method, request.toByteArray());
+                        CsiRequests.call(
+                                driver.methods(), "csi.v1." + method, request.toByteArray());
                         return true;
                     } catch (CallFailure e) {
                         return !e.status().equals(Status.ABORTED);
@@ -124,7 +126,9 @@ final class EmbeddedController implements MetadataClient {
     CallFailure failureOfOneCall(String method, Message request) {
         return assertThrows(
                 CallFailure.class,
-                () -> driver.methods().call("csi.v1." + method, request.toByteArray()));
+                () ->
+                        CsiRequests.call(
+                                driver.methods(), "csi.v1." + method, request.toByteArray()));
     }
 
     Status refused(String method, Message request) {

@@ -119,18 +119,15 @@ public final class ClaimMonitor {
             return;
         }
         Claim claim = binding.claim();
-        Command command =
+        Map<String, String> labels =
                 binding.releasedAt()
-                        .map(at ->
-                                new Command.SetLabels(
-                                        volume,
-                                        Map.of(ClaimName.RELEASED_LABEL, at.toString()),
-                                        Set.of()))
-                        .orElseGet(() ->
-                                new Command.SetLabels(
-                                        volume,
-                                        claim.name().labels(claim.storageClass()),
-                                        Set.of(ClaimName.RELEASED_LABEL, Restores.CLAIM_LABEL)));
+                        .map(at -> Map.of(ClaimName.RELEASED_LABEL, at.toString()))
+                        .orElseGet(() -> claim.name().labels(claim.storageClass()));
+        Set<String> removed =
+                binding.releasedAt().isPresent()
+                        ? Set.of()
+                        : Set.of(ClaimName.RELEASED_LABEL, Restores.CLAIM_LABEL);
+        Command command = new Command.SetLabels(volume, labels, removed);
         try {
             VolumeRow row = cluster.submit(command, Answer.Volume.class).view().volume();
             boolean movePending = binding.releasedAt().isEmpty() && !followStore(row, claim);

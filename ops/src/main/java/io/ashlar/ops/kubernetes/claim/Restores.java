@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -292,7 +293,7 @@ public final class Restores implements AutoCloseable {
         private String releaseHold() {
             UUID id = id(request.volume());
             try {
-                request.store().use(cluster, LOG::warn, backups -> backups.release(id));
+                inStore(backups -> backups.release(id));
             } catch (StorageException e) { // the volume is complete, and does not need the store
                 LOG.warn(
                         "the backup of '{}' may still be held ({}): run 'ashlar backup release {}'",
@@ -323,17 +324,13 @@ public final class Restores implements AutoCloseable {
             checkNotCancelled();
             RestoreSource source = request.source();
             Backup backup =
-                    request.store()
-                            .use(
-                                    cluster,
-                                    LOG::warn,
-                                    backups ->
-                                            ClaimBackups.find(
-                                                    backups,
-                                                    source.claim(),
-                                                    source.backup(),
-                                                    cluster.clusterId(),
-                                                    LOG::warn));
+                    inStore(backups ->
+                            ClaimBackups.find(
+                                    backups,
+                                    source.claim(),
+                                    source.backup(),
+                                    cluster.clusterId(),
+                                    LOG::warn));
             if (backup.size() > request.sizeBytes()) {
                 throw new CallFailure(
                         Status.OUT_OF_RANGE,
@@ -345,6 +342,10 @@ public final class Restores implements AutoCloseable {
             }
             state = "waiting for other restores";
             return backup;
+        }
+
+        private <R> R inStore(Function<Backups, R> work) {
+            return request.store().use(cluster, LOG::warn, work);
         }
 
         private String copy(Backup backup) {
@@ -364,7 +365,7 @@ public final class Restores implements AutoCloseable {
                                     request.claim().toString(),
                                     SOURCE_LABEL,
                                     request.source().toString()));
-            request.store().use(cluster, LOG::warn, backups -> copy(backups, backup, options));
+            inStore(backups -> copy(backups, backup, options));
             LOG.info("restored volume '{}'", volume);
             return volume;
         }

@@ -21,7 +21,6 @@ import io.ashlar.ops.backup.store.NamedStores;
 import io.ashlar.ops.kubernetes.service.ClusterCalls;
 import io.ashlar.ops.kubernetes.service.NamedSnapshot;
 import io.grpc.Status;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +80,7 @@ record VolumeSchedules(ClusterCalls cluster) {
     }
 
     private static String hash(String location) {
-        return Sha256.hex(location.getBytes(StandardCharsets.UTF_8)).substring(0, 16);
+        return Sha256.ofText(location).substring(0, 16);
     }
 
     /**

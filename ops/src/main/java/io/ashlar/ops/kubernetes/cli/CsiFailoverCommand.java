@@ -50,7 +50,7 @@ public final class CsiFailoverCommand implements Runnable {
                     ErrorCode.INVALID, "--max-lost-percent must be from 0 to 100");
         }
         ServiceAccount pod = new ServiceAccount(account);
-        ShareStore shares = new ShareStore(pod.server(System.getenv()).connect(), pod.namespace());
+        ShareStore shares = new ShareStore(pod.server(System.getenv()), pod.namespace());
         try (MetadataClient metadata = session.lazyClient()) {
             Failover failover = new Failover(metadata, shares, maxLostPercent);
             Thread task = Thread.ofPlatform().daemon().name("failover").start(failover::repeat);

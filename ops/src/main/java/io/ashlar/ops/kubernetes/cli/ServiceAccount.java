@@ -3,7 +3,8 @@ package io.ashlar.ops.kubernetes.cli;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.ops.kubernetes.DriverOptions;
+import io.ashlar.ops.kubernetes.client.Api;
+import io.ashlar.ops.kubernetes.client.HttpApi;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -18,8 +19,8 @@ import java.util.Map;
  */
 record ServiceAccount(Path directory) {
 
-    DriverOptions.ApiServer server(Map<String, String> environment) {
-        return new DriverOptions.ApiServer(address(environment), directory);
+    Api server(Map<String, String> environment) {
+        return new HttpApi(address(environment), directory);
     }
 
     String namespace() {

@@ -178,18 +178,24 @@ final class FileSystems {
     }
 
     static void directory(Path at) {
-        try {
-            Files.createDirectories(at);
-        } catch (IOException e) {
-            throw failure(at, e);
-        }
+        access(at, () -> Files.createDirectories(at));
     }
 
     private static void file(Path at) {
+        if (!Files.exists(at)) {
+            access(at, () -> Files.createFile(at));
+        }
+    }
+
+    /** A call that reads or changes files. */
+    interface FileCall<T> {
+        T run() throws IOException;
+    }
+
+    /** Runs a call, and reports its error as a {@link #failure} of this path. */
+    static <T> T access(Path at, FileCall<T> call) {
         try {
-            if (!Files.exists(at)) {
-                Files.createFile(at);
-            }
+            return call.run();
         } catch (IOException e) {
             throw failure(at, e);
         }

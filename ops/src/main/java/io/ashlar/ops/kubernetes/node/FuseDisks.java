@@ -118,12 +118,8 @@ public final class FuseDisks implements Disks {
         Path stateDir = of(volume);
         detach(volume); // clean up after an earlier attempt
         Relay.Target target = Relay.Target.forNewClient(connector, servers.apply(volume), export);
-        try {
-            Files.createDirectories(stateDir);
-            Files.createFile(file(stateDir));
-        } catch (IOException e) {
-            throw FileSystems.failure(stateDir, e);
-        }
+        FileSystems.directory(stateDir);
+        FileSystems.access(stateDir, () -> Files.createFile(file(stateDir)));
         relays.put(
                 volume,
                 Relay.start(connector, socket(stateDir), target, () -> servers.apply(volume)));
@@ -160,21 +156,13 @@ public final class FuseDisks implements Disks {
     }
 
     private static void write(Path stateDir, String what, String text) {
-        try {
-            Files.writeString(stateDir.resolve(what), text);
-        } catch (IOException e) {
-            throw FileSystems.failure(stateDir, e);
-        }
+        FileSystems.access(stateDir, () -> Files.writeString(stateDir.resolve(what), text));
     }
 
     private static Optional<String> read(Path stateDir, String what) {
-        try {
-            return Files.exists(stateDir.resolve(what))
-                    ? Optional.of(Files.readString(stateDir.resolve(what)).strip())
-                    : Optional.empty();
-        } catch (IOException e) {
-            throw FileSystems.failure(stateDir, e);
-        }
+        return Optional.of(stateDir.resolve(what))
+                .filter(Files::exists)
+                .map(file -> FileSystems.access(stateDir, () -> Files.readString(file)).strip());
     }
 
     @Override
@@ -278,10 +266,11 @@ public final class FuseDisks implements Disks {
                     });
         }
         // The kernel caches the size of a FUSE file for up to one second.
+        Path file = file(stateDir);
         await(
                 device,
                 () ->
-                        size(file(stateDir)) < bytes
+                        FileSystems.access(file, () -> Files.size(file)) < bytes
                                 ? Optional.of("the size has not changed yet")
                                 : Optional.empty());
         LoopDevices.grow(device);
@@ -297,14 +286,6 @@ public final class FuseDisks implements Disks {
             }
 
             problem = attempt.get();
-        }
-    }
-
-    private static long size(Path file) {
-        try {
-            return Files.size(file);
-        } catch (IOException e) {
-            throw FileSystems.failure(file, e);
         }
     }
 

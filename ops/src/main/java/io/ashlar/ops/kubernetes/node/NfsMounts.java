@@ -158,27 +158,21 @@ final class NfsMounts {
                 volume,
                 () -> {
                     if (isMounted(path)) {
-                        Tool.Ended ended =
-                                run(
-                                        "umount",
-                                        "--internal-only",
-                                        "--no-canonicalize",
-                                        path.toString());
-                        if (ended.code() == KILLED && isMounted(path)) {
-                            ended =
-                                    run(
-                                            "umount",
-                                            "--internal-only",
-                                            "--no-canonicalize",
-                                            "--lazy",
-                                            path.toString());
-                        }
-                        if (isMounted(path)) {
-                            throw ended.failure("umount");
-                        }
+                        unmount(path);
                     }
                     FileSystems.clear(path);
                 });
+    }
+
+    private static void unmount(Path path) {
+        String at = path.toString();
+        Tool.Ended ended = run("umount", "--internal-only", "--no-canonicalize", at);
+        if (ended.code() == KILLED && isMounted(path)) {
+            ended = run("umount", "--internal-only", "--no-canonicalize", "--lazy", at);
+        }
+        if (isMounted(path)) {
+            throw ended.failure("umount");
+        }
     }
 
     NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) {

@@ -15,7 +15,6 @@ import io.ashlar.ops.kubernetes.service.Names;
 import io.ashlar.ops.kubernetes.service.Requests;
 import io.ashlar.ops.kubernetes.service.ServiceCapabilities;
 import io.ashlar.ops.kubernetes.service.Sharing;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -78,16 +77,13 @@ public final class NodeService {
             throw Requests.invalid(
                     "a file system that several nodes write needs an NFS server: publish it first");
         }
-        try {
-            if (Names.isOfNfsServer(call.getVolumeId())) {
-                Files.createDirectories(served);
-                Files.writeString(note(call.getVolumeId()), call.getVolumeId());
-            } else {
-                // The kubelet does not unstage a server whose staging has failed.
-                Files.deleteIfExists(note(Names.ofNfsServer(call.getVolumeId())));
-            }
-        } catch (IOException e) {
-            throw FileSystems.failure(served, e);
+        String id = call.getVolumeId();
+        if (Names.isOfNfsServer(id)) {
+            FileSystems.directory(served);
+            FileSystems.access(served, () -> Files.writeString(note(id), id));
+        } else {
+            // The kubelet does not unstage a server whose staging has failed.
+            FileSystems.access(served, () -> Files.deleteIfExists(note(Names.ofNfsServer(id))));
         }
         node.stage(call);
     }
@@ -114,10 +110,6 @@ public final class NodeService {
             return;
         }
         node.unstage(call);
-        try {
-            Files.deleteIfExists(note(call.getVolumeId()));
-        } catch (IOException e) {
-            throw FileSystems.failure(served, e);
-        }
+        FileSystems.access(served, () -> Files.deleteIfExists(note(call.getVolumeId())));
     }
 }

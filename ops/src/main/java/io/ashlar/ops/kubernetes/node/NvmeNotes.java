@@ -61,11 +61,7 @@ public record NvmeNotes(Path directory) {
     }
 
     void delete(String volume) {
-        try {
-            Files.deleteIfExists(file(volume));
-        } catch (IOException e) {
-            throw FileSystems.failure(file(volume), e);
-        }
+        FileSystems.access(file(volume), () -> Files.deleteIfExists(file(volume)));
     }
 
     public List<String> volumes() {

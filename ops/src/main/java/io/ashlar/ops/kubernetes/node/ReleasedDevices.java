@@ -26,23 +26,15 @@ record ReleasedDevices(Path directory) {
     }
 
     Optional<Path> find(String volume) {
-        Path link = link(volume);
-        try {
-            return Files.isSymbolicLink(link)
-                    ? Optional.of(Files.readSymbolicLink(link))
-                    : Optional.empty();
-        } catch (IOException e) {
-            throw FileSystems.failure(link, e);
-        }
+        return Optional.of(link(volume))
+                .filter(Files::isSymbolicLink)
+                .map(link -> FileSystems.access(link, () -> Files.readSymbolicLink(link)));
     }
 
     void remove(String volume) {
-        try {
-            if (Files.isSymbolicLink(link(volume))) {
-                Files.delete(link(volume));
-            }
-        } catch (IOException e) {
-            throw FileSystems.failure(link(volume), e);
+        Path link = link(volume);
+        if (Files.isSymbolicLink(link)) {
+            FileSystems.access(link, () -> Files.deleteIfExists(link));
         }
     }
 }

@@ -41,22 +41,15 @@ public record NvmePublications(ClusterCalls cluster, String node) {
 
     /** The current addresses of a publication; empty if it was revoked or its volume deleted. */
     public Optional<List<HostPort>> addresses(String volume, NvmeTarget target) {
-        VolumeView view;
-        try {
-            view = cluster.volume(volume);
-        } catch (StorageException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-        if (!view.volume().id().equals(target.subsystem().volume())
-                || !export(view).equals(Optional.of(target.export()))) {
-            return Optional.empty();
-        }
+        return cluster.findView(new Query.ShowVolume(volume))
+                .filter(view -> view.volume().id().equals(target.subsystem().volume()))
+                .filter(view -> export(view).equals(Optional.of(target.export())))
+                .map(this::addresses);
+    }
+
+    private List<HostPort> addresses(VolumeView view) {
         Answer.Servers servers = cluster.ask(new Query.ListServers(), Answer.Servers.class);
-        return Optional.of(
-                NvmePaths.of(view, servers.servers()).stream().map(NvmePort::address).toList());
+        return NvmePaths.of(view, servers.servers()).stream().map(NvmePort::address).toList();
     }
 
     private Optional<String> export(VolumeView view) {

@@ -10,9 +10,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.grpc.CallFailure;
 import io.ashlar.grpc.UnixServer;
 import io.grpc.Status;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -72,13 +70,6 @@ public final class Methods implements UnixServer.Service {
         } catch (InvalidProtocolBufferException e) {
             throw Requests.invalid("the request is malformed: " + e.getMessage());
         }
-    }
-
-    /** Makes a call that has one response. */
-    public byte[] call(String method, byte[] request) {
-        List<byte[]> responses = new ArrayList<>();
-        stream(method, request, responses::add);
-        return responses.getFirst();
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.grpc.CallFailure;
 import io.grpc.Status;
-import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
@@ -73,7 +72,7 @@ public final class Names {
     }
 
     private static String digest(String text) {
-        return Sha256.hex(text.getBytes(StandardCharsets.UTF_8)).substring(0, 2 * DIGEST_BYTES);
+        return Sha256.ofText(text).substring(0, 2 * DIGEST_BYTES);
     }
 
     /** Parses a CSI snapshot id. */

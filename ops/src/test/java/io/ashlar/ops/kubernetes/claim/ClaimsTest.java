@@ -103,7 +103,7 @@ class ClaimsTest {
         client.on(Command.class).answer(this::submitOrFail);
         client.on(Query.ShowVolume.class).before(_ -> concurrent.ifPresent(catalog::submit));
         api = new FakeApiServer(account);
-        kubernetes = new Kubernetes(api.address().connect());
+        kubernetes = new Kubernetes(api.client());
         monitor = newMonitor();
     }
 
@@ -157,7 +157,7 @@ class ClaimsTest {
                         claims,
                         Sharing.NONE)
                 .addTo(methods);
-        methods.call("csi.v1.Controller/" + method, request.toByteArray());
+        CsiRequests.call(methods, "csi.v1.Controller/" + method, request.toByteArray());
     }
 
     private Map<String, String> claim(String uid, String annotations, String parameters) {

@@ -46,7 +46,7 @@ class VolumeReplicationTest {
         new VolumeReplication(
                         new ClusterCalls(pair.client(site), Optional::empty), new OperationLocks())
                 .addTo(methods);
-        return methods.call("replication.Controller/" + method, request.toByteArray());
+        return CsiRequests.call(methods, "replication.Controller/" + method, request.toByteArray());
     }
 
     /** The requests to demote and to resync have the same fields. */

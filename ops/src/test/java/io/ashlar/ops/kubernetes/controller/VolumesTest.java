@@ -122,7 +122,8 @@ class VolumesTest {
                         .setVolumeCapability(BLOCK)
                         .build();
         byte[] response =
-                methods.call("csi.v1.Controller/ControllerExpandVolume", request.toByteArray());
+                CsiRequests.call(
+                        methods, "csi.v1.Controller/ControllerExpandVolume", request.toByteArray());
         assertEquals(
                 ControllerExpandVolumeResponse.newBuilder()
                         .setCapacityBytes(2L << 30)
@@ -164,7 +165,7 @@ class VolumesTest {
                 id.isEmpty() ? Optional.empty() : Optional.of(source);
         CreateVolumeRequest request =
                 CsiRequests.create(name, 1 << 30, Map.of("mirrors", "1"), content);
-        methods.call("csi.v1.Controller/CreateVolume", request.toByteArray());
+        CsiRequests.call(methods, "csi.v1.Controller/CreateVolume", request.toByteArray());
     }
 
     /** Plays the coordinators of the snapshots' volumes. */

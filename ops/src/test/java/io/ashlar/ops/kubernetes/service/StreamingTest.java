@@ -79,7 +79,9 @@ class StreamingTest {
             CallFailure failure =
                     assertThrows(
                             CallFailure.class,
-                            () -> methods.call(METHOD, HexFormat.of().parseHex(bytes)));
+                            () ->
+                                    CsiRequests.call(
+                                            methods, METHOD, HexFormat.of().parseHex(bytes)));
             assertEquals(Status.INVALID_ARGUMENT, failure.status(), bytes);
         }
     }

@@ -216,7 +216,11 @@ class SharesTest {
         RuntimeException refusal =
                 assertThrows(
                         RuntimeException.class,
-                        () -> publishing().call("csi.v1.Controller/ControllerPublishVolume", call));
+                        () ->
+                                CsiRequests.call(
+                                        publishing(),
+                                        "csi.v1.Controller/ControllerPublishVolume",
+                                        call));
 
         assertTrue(String.valueOf(refusal.getMessage()).contains("share.trustedNetwork=true"));
         shares.checkAll();
@@ -243,7 +247,11 @@ class SharesTest {
         RuntimeException refusal =
                 assertThrows(
                         RuntimeException.class,
-                        () -> publishing().call("csi.v1.Controller/ControllerPublishVolume", call));
+                        () ->
+                                CsiRequests.call(
+                                        publishing(),
+                                        "csi.v1.Controller/ControllerPublishVolume",
+                                        call));
         assertEquals(
                 "volume 'data' has an NFS server, so it can be used only as ReadWriteMany",
                 refusal.getMessage());
@@ -317,7 +325,8 @@ class SharesTest {
         new VolumePublication(metadata, "data").publish("node:n1", false, false);
         for (String id : List.of("data", "data", "data+server")) {
             assertEquals(1, metadata.volume("data").volume().publications().rows().size());
-            methods.call(
+            CsiRequests.call(
+                    methods,
                     "csi.v1.Controller/ControllerUnpublishVolume",
                     ControllerUnpublishVolumeRequest.newBuilder()
                             .setVolumeId(id)
