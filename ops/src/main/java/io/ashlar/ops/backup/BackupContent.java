@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.VolumeRow;
@@ -46,18 +45,9 @@ final class BackupContent implements RewriteContent {
                         backup.fullName(),
                         Backups.version(backup),
                         0,
-                        recordedLocation(store),
+                        StoreLocation.ifRecordable(store.location()).orElse(""),
                         store.recordedKeySource(),
                         skipUnreadable);
-    }
-
-    /** Returns an empty string for a location that may contain a secret. */
-    static String recordedLocation(BackupStoreAccess store) {
-        try {
-            return StoreLocation.of(store.location());
-        } catch (StorageException _) {
-            return "";
-        }
     }
 
     /** Returns what the backup records of its volume. Only the first call reads the store. */

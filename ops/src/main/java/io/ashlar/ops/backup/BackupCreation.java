@@ -214,11 +214,7 @@ public record BackupCreation(
 
     /** Returns the store as the tables record it. */
     private String location() {
-        try {
-            return StoreLocation.of(store);
-        } catch (StorageException _) {
-            return "a location that may contain a secret";
-        }
+        return StoreLocation.ifRecordable(store).orElse("a location that may contain a secret");
     }
 
     private UUID holdId(SnapshotRow snapshot) {

@@ -76,16 +76,13 @@ final class RestoredVolumeCreation {
             try {
                 VolumeRow volume = create(name, sizeBytes, policies.get(refusals.size()));
                 if (!refusals.isEmpty()) {
+                    String placement =
+                            VolumeSettings.of(policies.getFirst())
+                                    .only(setting -> !Inheritance.followsCopy(setting))
+                                    .toOptions();
                     warnings.accept(
                             "volume '%s' does not have the saved placement (%s): when the cluster allows it, run 'ashlar volume set %s %s'"
-                                    .formatted(
-                                            name,
-                                            refusals.getFirst(),
-                                            name,
-                                            VolumeSettings.of(policies.getFirst())
-                                                    .only(setting ->
-                                                            !Inheritance.followsCopy(setting))
-                                                    .toOptions()));
+                                    .formatted(name, refusals.getFirst(), name, placement));
                 }
                 return volume;
             } catch (StorageException e) {

@@ -73,15 +73,10 @@ public final class ScheduleRuns {
         }
         work.accept(this, found.stream().map(JobRow.class::cast).toList());
         if (!unscheduled.isEmpty()) {
+            int others = unscheduled.size() - 1;
+            String more = others > 0 ? " or " + others + " more with these labels" : "";
             throw selection.noBackupSchedule(
-                    "volume '%s'%s"
-                            .formatted(
-                                    Collections.min(unscheduled.values()),
-                                    unscheduled.size() > 1
-                                            ? " or "
-                                                    + (unscheduled.size() - 1)
-                                                    + " more with these labels"
-                                            : ""));
+                    "volume '%s'%s".formatted(Collections.min(unscheduled.values()), more));
         }
         Set<Long> ids = found.stream().map(Schedule::id).collect(Collectors.toSet());
         return schedules.reportBackups(row -> ids.contains(row.id()), Map.of());

@@ -155,7 +155,9 @@ public record ScheduleSelectors(MetadataClient metadata, ScheduleSettings.Kind k
                 if (assignment.schedule() != 0
                         && !spared.contains(assignment.schedule())
                         && selectors.containsAll(assignment.selectors())) {
-                    deleteSnapshots(row.volume(), assignment.schedule(), failures);
+                    metadata.findView(new Query.ReadVolume(row.volume()))
+                            .ifPresent(
+                                    view -> deleteSnapshots(view, assignment.schedule(), failures));
                 }
             }
         }
@@ -167,25 +169,14 @@ public record ScheduleSelectors(MetadataClient metadata, ScheduleSettings.Kind k
         }
     }
 
-    private void deleteSnapshots(VolumeId volume, long schedule, List<String> failures) {
-        Answer answer = metadata.ask(new Query.ReadVolume(volume));
-        if (isNotFound(answer)) {
-            return;
-        }
-        VolumeView view = Answers.volume(answer);
+    private void deleteSnapshots(VolumeView view, long schedule, List<String> failures) {
         for (SnapshotRow row : view.namedSnapshots()) {
-            if (row.schedule() == schedule) {
-                Answer result =
-                        metadata.submit(
-                                new Command.DeleteSnapshot(view.volume().name(), row.name()));
-                if (result instanceof Answer.Rejected rejected && !isNotFound(result)) {
-                    failures.add(rejected.message());
-                }
+            Command command = new Command.DeleteSnapshot(view.volume().name(), row.name());
+            if (row.schedule() == schedule
+                    && metadata.submit(command) instanceof Answer.Rejected(var code, var message)
+                    && code != ErrorCode.NOT_FOUND) {
+                failures.add(message);
             }
         }
-    }
-
-    private static boolean isNotFound(Answer answer) {
-        return answer instanceof Answer.Rejected rejected && rejected.code() == ErrorCode.NOT_FOUND;
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.ops.snapshot;
 
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.Hold;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
 import java.util.List;
@@ -18,23 +19,21 @@ public record HoldsReport(List<Row> holds) implements Report {
      * @param active false if its owner has stopped sending heartbeats
      */
     public record Row(
-            String snapshot, String kind, Optional<String> id, String owner, boolean active) {}
+            String snapshot, String kind, Optional<String> id, String owner, boolean active) {
+
+        private static Row of(Hold hold) {
+            return new Row(
+                    hold.snapshot(),
+                    hold.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                    Optional.of(hold.id()).filter(id -> !id.isEmpty()),
+                    hold.owner(),
+                    hold.active());
+        }
+    }
 
     /** Builds the report from the metadata group's answer. */
     public static HoldsReport of(Answer.Holds answer) {
-        return new HoldsReport(
-                answer.holds().stream()
-                        .map(hold ->
-                                new Row(
-                                        hold.snapshot(),
-                                        hold.kind()
-                                                .name()
-                                                .toLowerCase(Locale.ROOT)
-                                                .replace('_', '-'),
-                                        Optional.of(hold.id()).filter(id -> !id.isEmpty()),
-                                        hold.owner(),
-                                        hold.active()))
-                        .toList());
+        return new HoldsReport(answer.holds().stream().map(Row::of).toList());
     }
 
     @Override

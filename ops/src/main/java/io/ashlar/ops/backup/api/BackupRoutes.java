@@ -236,7 +236,7 @@ public final class BackupRoutes {
         BackupListReport found =
                 read(
                         call,
-                        settings.offered(call).named(wanted.store()),
+                        wanted.store(),
                         backups -> BackupLists.read(backups, volume, call::sees, warnings::add));
         List<BackupCheckReport.Checked> damaged =
                 found.listed().damaged().stream()
@@ -257,13 +257,9 @@ public final class BackupRoutes {
     private BackupsReport.Backup find(Call call, RelayMessages.BackupName wanted) {
         String volume = call.volume(wanted.volume());
         Optional<String> name = wanted.name().map(text -> Call.name("backup", text));
-        return BackupLists.row(
-                read(
-                        call,
-                        settings.offered(call).named(wanted.store()),
-                        backups ->
-                                backups.find(
-                                        volume, name, Optional.of(call.cluster().clusterId()))));
+        Function<Backups, Backup> search =
+                backups -> backups.find(volume, name, Optional.of(call.cluster().clusterId()));
+        return BackupLists.row(read(call, wanted.store(), search));
     }
 
     private BackupStoreAccess store(Call call) {
@@ -290,19 +286,19 @@ public final class BackupRoutes {
 
     private List<StoredVolume> volumes(Call call) {
         String prefix = call.text(ListFilters.PREFIX).orElse("");
-        return read(call, store(call), Backups::volumes).stream()
+        return read(call, call.path("store"), Backups::volumes).stream()
                 .filter(name -> call.sees(name) && name.startsWith(prefix))
                 .map(StoredVolume::new)
                 .toList();
     }
 
     private List<StoredBackup> list(Call call) {
-        BackupStoreAccess store = store(call);
         String volume = call.volume();
-        return read(call, store, backups -> list(backups, volume));
+        return read(call, call.path("store"), backups -> list(backups, volume));
     }
 
-    private <T> T read(Call call, BackupStoreAccess store, Function<Backups, T> listing) {
+    private <T> T read(Call call, String name, Function<Backups, T> listing) {
+        BackupStoreAccess store = settings.offered(call).named(name);
         try {
             return listedStores.use(() -> store.use(call.unfiltered(), _ -> {}, listing));
         } catch (StorageException e) {
@@ -330,16 +326,17 @@ public final class BackupRoutes {
                 call,
                 volume,
                 _ -> store.location(),
-                job ->
-                        store.use(
-                                job.cluster(),
-                                job::warn,
-                                backups ->
-                                        work.apply(
-                                                job,
-                                                backups.forJob(
-                                                        job.cluster().clusterId() + "-" + job.id(),
-                                                        job.attempt()))));
+                inStore(
+                        store,
+                        (job, backups) -> {
+                            String id = job.cluster().clusterId() + "-" + job.id();
+                            return work.apply(job, backups.forJob(id, job.attempt()));
+                        }));
+    }
+
+    private static Function<RunningJob, JobResult> inStore(
+            BackupStoreAccess store, BiFunction<RunningJob, Backups, JobResult> work) {
+        return job -> store.use(job.cluster(), job::warn, backups -> work.apply(job, backups));
     }
 
     private Job create(Call call, NewBackup wanted) {
@@ -517,12 +514,6 @@ public final class BackupRoutes {
                     return JobResult.overwritten(backup.data(), kept);
                 };
         // An instant restore copies nothing here, so it does not wait for the copies of other jobs.
-        if (instant) {
-            return jobs.start(
-                    call,
-                    to,
-                    job -> store.use(job.cluster(), job::warn, all -> work.apply(job, all)));
-        }
-        return start(call, to, work);
+        return instant ? jobs.start(call, to, inStore(store, work)) : start(call, to, work);
     }
 }

@@ -315,19 +315,14 @@ public final class ScheduleRoutes {
 
     private BackupSchedule scheduleBackups(Call call, NewBackupSchedule wanted) {
         OfferedStores stores = settings.offered(call);
-        long id =
-                set(
-                                call,
-                                backups(call),
-                                wanted.volumes,
-                                current ->
-                                        wanted.change.ofBackups(
-                                                current,
-                                                stores.named(wanted.store)
-                                                        .task(BackupTask.Keep.ALL),
-                                                wanted.keep,
-                                                wanted.drillPeriod))
-                        .id();
+        Function<List<ScheduleSettings>, ScheduleSettings> change =
+                current ->
+                        wanted.change.ofBackups(
+                                current,
+                                stores.named(wanted.store).task(BackupTask.Keep.ALL),
+                                wanted.keep,
+                                wanted.drillPeriod);
+        long id = set(call, backups(call), wanted.volumes, change).id();
         return first(stores, backups(call).reportBackups(row -> row.id() == id, Map.of()));
     }
 

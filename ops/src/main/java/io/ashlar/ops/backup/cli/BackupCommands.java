@@ -139,7 +139,7 @@ public final class BackupCommands {
                                                 creation(store).create(backups, target, full)))));
     }
 
-    /** These show no progress. If no backup matches, their caller waits for the end. */
+    /** Checks show no progress. If no backup matches, a background caller waits for the end. */
     private static BackupChecks checks(Backups backups, Optional<String> target) {
         if (BackgroundCommand.isThisProcess()) {
             Optional<SnapshotName> one = target.flatMap(SnapshotName::of);

@@ -96,18 +96,17 @@ public final class RestorePlan {
                                 wanted.map(id -> "no such backup of cluster " + id)
                                         .orElse("the backups of several clusters"),
                                 newest.entrySet().stream()
-                                        .map(entry ->
-                                                "; %s%s has its newest from %s"
-                                                        .formatted(
-                                                                entry.getKey(),
-                                                                Roots.isOf(
-                                                                                Optional.of(own),
-                                                                                entry.getKey())
-                                                                        ? " (this cluster)"
-                                                                        : "",
-                                                                Instant.ofEpochMilli(
-                                                                        entry.getValue())))
+                                        .map(this::describe)
                                         .collect(Collectors.joining())));
+    }
+
+    private String describe(Map.Entry<String, Long> newest) {
+        String cluster = newest.getKey();
+        return "; %s%s has its newest from %s"
+                .formatted(
+                        cluster,
+                        Roots.isOf(Optional.of(own), cluster) ? " (this cluster)" : "",
+                        Instant.ofEpochMilli(newest.getValue()));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Validates and normalises the location of a backup store before it is recorded in the metadata.
@@ -45,6 +46,15 @@ public final class StoreLocation {
             throw invalid("the store's address names no bucket");
         }
         return location.replaceFirst("/+$", "");
+    }
+
+    /** Like {@link #of}, but empty for a location that it refuses. */
+    public static Optional<String> ifRecordable(String location) {
+        try {
+            return Optional.of(of(location));
+        } catch (StorageException _) {
+            return Optional.empty();
+        }
     }
 
     /** A path that does not depend on the working directory. */
