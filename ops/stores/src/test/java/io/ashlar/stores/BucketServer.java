@@ -156,13 +156,8 @@ final class BucketServer implements AutoCloseable {
     private void object(HttpExchange exchange, String key, byte[] body) throws IOException {
         switch (exchange.getRequestMethod()) {
             case "PUT" -> {
-                boolean isNew = exchange.getRequestHeaders().containsKey("If-None-Match");
-                if (isNew && objects.putIfAbsent(key, body) != null) {
-                    error(exchange, 412, "PreconditionFailed");
-                } else {
-                    objects.put(key, body);
-                    answer(exchange, 200, new byte[0]);
-                }
+                objects.put(key, body);
+                answer(exchange, 200, new byte[0]);
             }
             case "GET" -> {
                 byte[] found = objects.get(key);
