@@ -9,6 +9,8 @@ import csi.v1.Csi.CapacityRange;
 import csi.v1.Csi.ControllerExpandVolumeRequest;
 import csi.v1.Csi.ControllerExpandVolumeResponse;
 import csi.v1.Csi.CreateVolumeRequest;
+import csi.v1.Csi.ListSnapshotsRequest;
+import csi.v1.Csi.ListSnapshotsResponse;
 import csi.v1.Csi.VolumeContentSource;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.SnapshotName;
@@ -130,6 +132,41 @@ class VolumesTest {
                         .setNodeExpansionRequired(true)
                         .build(),
                 CsiRequests.parse(ControllerExpandVolumeResponse.parser(), response));
+    }
+
+    @Test
+    void snapshotsAreListedPageByPage() {
+        new Snapshots(cluster, new OperationLocks()).addTo(methods);
+        ListSnapshotsResponse first = listSnapshots(2, "");
+        assertEquals(List.of("data@monday", "data@tuesday"), ids(first));
+
+        cluster.delete(new SnapshotName("data", "monday"));
+        ListSnapshotsResponse last = listSnapshots(1, first.getNextToken());
+        assertEquals(List.of("log@monday"), ids(last));
+        assertEquals("", last.getNextToken());
+
+        assertEquals(List.of("data@tuesday", "log@monday"), ids(listSnapshots(0, "")));
+        assertEquals(
+                Status.ABORTED,
+                assertThrows(CallFailure.class, () -> listSnapshots(1, "x")).status());
+    }
+
+    private ListSnapshotsResponse listSnapshots(int maxEntries, String token) {
+        var request =
+                ListSnapshotsRequest.newBuilder()
+                        .setMaxEntries(maxEntries)
+                        .setStartingToken(token)
+                        .build();
+        return CsiRequests.parse(
+                ListSnapshotsResponse.parser(),
+                CsiRequests.call(
+                        methods, "csi.v1.Controller/ListSnapshots", request.toByteArray()));
+    }
+
+    private static List<String> ids(ListSnapshotsResponse page) {
+        return page.getEntriesList().stream()
+                .map(each -> each.getSnapshot().getSnapshotId())
+                .toList();
     }
 
     @Test
