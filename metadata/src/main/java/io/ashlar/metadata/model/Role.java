@@ -9,5 +9,10 @@ public enum Role {
     /** May also change volumes, with their snapshots, publications, schedules and backups. */
     VOLUMES,
     /** May also change servers, devices, maintenance mode and settings. */
-    ADMIN
+    ADMIN;
+
+    /** Whether this role has all rights of the other. */
+    public boolean includes(Role other) {
+        return other == REPLICATION ? this == REPLICATION : compareTo(other) >= 0;
+    }
 }

@@ -41,6 +41,9 @@ import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.replication.GroupRole;
+import io.ashlar.metadata.model.replication.PeerCall;
+import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.metadata.table.Tables;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +105,22 @@ class TokensTest {
         long from = cluster.tables.newsRange().next();
         cluster.accepted(command);
         return ((Answer.News) cluster.catalog.ask(new Query.ReadNews(from, 10))).rows();
+    }
+
+    @Test
+    void onlyTheTokenOfARemoteMayCallAsItsPeer() {
+        Command call = PairReplication.call(GroupRole.REPLICA, PeerCall.Action.STATUS, 0);
+        long remote =
+                cluster.token(
+                        "remote",
+                        Role.REPLICATION,
+                        RemoteRow.tokenPrefix(PairReplication.REMOTE),
+                        Quota.NONE);
+
+        for (long token : List.of(cluster.token("viewer", Role.VIEWER, "", Quota.NONE), admin)) {
+            cluster.refused(DENIED, as(token, call));
+        }
+        cluster.refused(NOT_FOUND, as(remote, call));
     }
 
     @Test

@@ -139,7 +139,7 @@ final class DelegationPlans {
     }
 
     private void checkRole(Role needed) {
-        if (token.role().compareTo(needed) < 0) {
+        if (!token.role().includes(needed)) {
             throw new Refusal(
                     ErrorCode.DENIED,
                     "token '%s' has the role %s, and this request needs the role %s"

@@ -33,11 +33,11 @@ public enum Access {
     public void check(TokenRow token) {
         boolean allowed =
                 switch (this) {
-                    case READ -> token.role() != Role.REPLICATION;
-                    case REPLICATE -> token.role() == Role.REPLICATION;
+                    case READ -> token.role().includes(Role.VIEWER);
+                    case REPLICATE -> token.role().includes(Role.REPLICATION);
                     case READ_CLUSTER -> token.prefix().isEmpty();
-                    case CHANGE_VOLUMES -> token.role().compareTo(Role.VOLUMES) >= 0;
-                    case CHANGE_CLUSTER -> token.role() == Role.ADMIN;
+                    case CHANGE_VOLUMES -> token.role().includes(Role.VOLUMES);
+                    case CHANGE_CLUSTER -> token.role().includes(Role.ADMIN);
                 };
         if (!allowed) {
             throw new StorageException(
