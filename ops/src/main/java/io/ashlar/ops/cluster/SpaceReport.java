@@ -13,7 +13,6 @@ import io.ashlar.ops.report.TextTable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The output of {@code ashlar df}. A figure that is not known is empty. */
@@ -141,22 +140,6 @@ public record SpaceReport(
                     bytes.map(VolumeUsage.Bytes::snapshots),
                     bytes.map(VolumeUsage.Bytes::frees),
                     bytes.map(VolumeUsage.Bytes::saved));
-        }
-
-        /** Returns a copy without the parent's name, unless the reader may see it. */
-        public SpaceUser seenBy(Predicate<String> sees) {
-            return new SpaceUser(
-                    name,
-                    id,
-                    deleted,
-                    size,
-                    mirrors,
-                    parent.filter(sees),
-                    dataBytes,
-                    usedBytes,
-                    snapshotBytes,
-                    freesBytes,
-                    savedBytes);
         }
     }
 

@@ -1,61 +1,49 @@
 package io.ashlar.ops.api.resource;
 
 import io.ashlar.common.crypt.WrappedKey;
-import io.ashlar.common.id.ServerId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.AppliedSchedule;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.DrillRow;
-import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
-import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.model.SelectorStatus;
-import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.StoreReference;
-import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.metadata.model.VolumeCondition;
-import io.ashlar.metadata.model.VolumeContent;
-import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.api.job.ApiSettings;
 import io.ashlar.ops.api.job.OfferedStores;
 import io.ashlar.ops.api.job.PathRedaction;
 import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.EventVisibility;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides those fields of a metadata answer that the public routes do not show. No token gets a
- * wrapped key or a join token, and the stores that the API offers appear by name. A token with a
- * prefix also gets no path, no name of another volume, and of a server only what its clients need.
+ * Hides from the command line what the API instance needs for its own work, and the public routes
+ * do not show. No token gets a wrapped key or a join token, and the stores that the API offers
+ * appear by name. A token with a prefix gets no other store, and nothing about the runners'
+ * machines.
  */
 final class AnswerRedaction {
     private static final String HIDDEN = EventVisibility.HIDDEN;
 
     private final Call call;
-    private final TokenRow token;
     private final ApiSettings settings;
     private final boolean tenant;
     private @Nullable OfferedStores stores;
 
     AnswerRedaction(Call call, ApiSettings settings) {
         this.call = call;
-        this.token = call.token();
         this.settings = settings;
-        this.tenant = !token.prefix().isEmpty();
+        this.tenant = !call.token().prefix().isEmpty();
     }
 
     Answer apply(Answer answer) {
@@ -77,28 +65,8 @@ final class AnswerRedaction {
                     new Answer.Selectors(
                             map(a.selectors(), this::selector), a.volumes(), a.applying());
             case Answer.Machines a -> new Answer.Machines(a.list(), List.of(), a.nowMillis());
-            default -> tenant ? forTenant(answer) : answer;
-        };
-    }
-
-    private Answer forTenant(Answer answer) {
-        return switch (answer) {
-            case Answer.Servers a ->
-                    new Answer.Servers(
-                            map(a.servers(), AnswerRedaction::server),
-                            a.devices(),
-                            a.usage(),
-                            a.reports(),
-                            a.problems());
-            case Answer.Drills a ->
+            case Answer.Drills a when tenant ->
                     new Answer.Drills(map(a.drills(), this::drill), map(a.jobs(), this::schedule));
-            case Answer.SpaceUsage a ->
-                    new Answer.SpaceUsage(
-                            a.classes(), a.prefixes(), map(a.volumes(), this::usage), a.next());
-            case Answer.VolumeUsages a -> new Answer.VolumeUsages(map(a.volumes(), this::usage));
-            case Answer.Contents a -> new Answer.Contents(map(a.volumes(), this::content));
-            case Answer.Conditions a ->
-                    new Answer.Conditions(map(a.conditions(), AnswerRedaction::condition));
             default -> answer;
         };
     }
@@ -108,112 +76,20 @@ final class AnswerRedaction {
     }
 
     private VolumeView view(VolumeView view) {
-        Map<ServerId, ServerRow> servers = new HashMap<>(view.servers());
-        servers.replaceAll((_, row) -> tenant ? server(row) : row);
-        return new VolumeView(
-                volume(view.volume()),
-                tenant ? map(view.extents(), AnswerRedaction::extent) : view.extents(),
-                view.locations(),
-                servers,
-                view.snapshots(),
-                view.originCuts(),
-                view.copiesOrigin());
+        return Copy.of(VolumeView.class, view)
+                .with(VolumeView::volume, volume(view.volume()))
+                .build();
     }
 
     private VolumeRow volume(VolumeRow row) {
         Optional<WrappedKey> key =
                 row.policy().key().map(real -> new WrappedKey(real.id(), real.master(), "hidden"));
-        return row.withPolicy(row.policy().withKey(key))
-                .withNames(row.name(), row.formerNames().stream().filter(token::covers).toList());
+        return row.withPolicy(row.policy().withKey(key));
     }
 
     private RecoverableVolume deleted(RecoverableVolume kept) {
         return new RecoverableVolume(
                 volume(kept.row()), kept.deletedMillis(), kept.expiresMillis());
-    }
-
-    private static ExtentRow extent(ExtentRow row) {
-        return new ExtentRow(
-                row.id(),
-                row.volume(),
-                row.index(),
-                row.mirrors(),
-                row.inSync(),
-                row.setVersion(),
-                row.history(),
-                row.lossyActivations(),
-                row.lossesTold(),
-                row.retiring(),
-                row.planVersion(),
-                map(row.overrides(), AnswerRedaction::override),
-                row.flushed(),
-                row.rolledBack(),
-                row.losses(),
-                row.move());
-    }
-
-    private static OverrideRecord override(OverrideRecord made) {
-        return new OverrideRecord(
-                made.epoch(),
-                made.setVersion(),
-                made.kept(),
-                made.abandoned(),
-                HIDDEN,
-                HIDDEN,
-                made.atMillis());
-    }
-
-    private static ServerRow server(ServerRow row) {
-        return new ServerRow(
-                row.id(),
-                new UUID(0, 0),
-                "",
-                row.nbdAddress(),
-                row.nbdAddress(),
-                row.state(),
-                row.nonce(),
-                row.draining(),
-                row.maintenance(),
-                row.nvme());
-    }
-
-    private String parent(String name) {
-        return token.covers(name) ? name : "";
-    }
-
-    private VolumeUsage usage(VolumeUsage row) {
-        return new VolumeUsage(
-                row.id(),
-                row.name(),
-                row.deleted(),
-                row.sizeBytes(),
-                row.mirrors(),
-                parent(row.parent()),
-                row.snapshotCount(),
-                row.bytes(),
-                row.snapshots());
-    }
-
-    private VolumeContent content(VolumeContent row) {
-        return new VolumeContent(row.id(), parent(row.parent()), row.dataBytes(), row.settings());
-    }
-
-    private static VolumeCondition condition(VolumeCondition row) {
-        return new VolumeCondition(
-                row.volume(),
-                row.inSync(),
-                row.reachable(),
-                row.usable(),
-                map(
-                        row.faults(),
-                        fault ->
-                                new VolumeFault(
-                                        fault.kind(),
-                                        fault.servers(),
-                                        fault.mirrors(),
-                                        hidden(fault.subject()))),
-                row.tolerance(),
-                row.copiedPercent());
     }
 
     private static String hidden(String text) {

@@ -69,7 +69,7 @@ final class RelayRoutes {
 
     private Answer submit(Call call, Encoded body) {
         Command command = decode(body, CommandCodec::fromBytes, CommandCodec::toBytes);
-        return new RelayedCommands(call, call.unfiltered(), settings).rules().answer(command);
+        return new RelayedCommands(call, call.cluster(), settings).submit(command);
     }
 
     private Answer ask(Call call, Encoded body) {

@@ -1,7 +1,5 @@
 package io.ashlar.ops.api.resource;
 
-import static io.ashlar.ops.api.route.Access.CHANGE_CLUSTER;
-import static io.ashlar.ops.api.route.Access.CHANGE_VOLUMES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ashlar.common.crypt.WrappedKey;
@@ -25,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,100 +39,73 @@ final class RelayedCommands {
     private final Call call;
     private final TokenClient group;
     private final ApiSettings settings;
-    private final RelayRules<Command> rules;
 
     /** {@code group} submits on behalf of the call's token. */
     RelayedCommands(Call call, TokenClient group, ApiSettings settings) {
         this.call = call;
         this.group = group;
         this.settings = settings;
-        this.rules = new RelayRules<>(call.token());
-        allowVolumes();
-        allowSchedules();
-        unchanged(
-                CHANGE_CLUSTER,
-                List.of(
-                        Command.DrainServer.class,
-                        Command.DrainDevice.class,
-                        Command.FinalizeUpgrade.class,
-                        Command.EnterMaintenance.class,
-                        Command.ExitMaintenance.class));
     }
 
-    RelayRules<Command> rules() {
-        return rules;
+    /** Submits a command of a token that may change volumes. */
+    Answer submit(Command command) {
+        return switch (command) {
+            case Command.IfMatch c -> conditional(c);
+            case Command.DeleteVolume c ->
+                    new VolumeDeletion(group.unfiltered(), group::tls).run(c, LOG::warn);
+            // The command line sends this after each new schedule, whatever the token's role.
+            case Command.ProtectJob _ -> isAdmin() ? group.submit(command) : new Answer.Done();
+            default -> group.submit(checked(command));
+        };
     }
 
-    private void allowVolumes() {
-        unchanged(
-                CHANGE_VOLUMES,
-                List.of(
-                        Command.GrowVolume.class,
-                        Command.FlattenVolume.class,
-                        Command.RenameVolume.class,
-                        Command.ChangeSettings.class,
-                        Command.UndeleteVolume.class,
-                        Command.PublishVolume.class,
-                        Command.UnpublishVolume.class,
-                        Command.LabelSnapshot.class,
-                        Command.DeleteSnapshot.class,
-                        Command.CancelOperation.class));
-        checked(Command.CreateVolume.class, this::creation);
-        checked(Command.CloneSnapshot.class, this::cloning);
-        checked(Command.ConfigureVolume.class, this::policyChange);
-        checked(Command.SetLabels.class, this::labelChange);
-        checked(
-                Command.PurgeVolume.class,
-                c -> new Command.PurgeVolume(c.volume(), c.deletedMillis(), ""));
-        checked(
-                Command.PlanSnapshots.class,
-                c ->
-                        new Command.PlanSnapshots(
-                                own(c.request()), c.snapshots(), System.currentTimeMillis(), true));
-        rules.allow(
-                Command.DeleteVolume.class,
-                CHANGE_VOLUMES,
-                c -> new VolumeDeletion(group, group::tls).run(c, LOG::warn));
-        rules.allow(Command.IfMatch.class, CHANGE_VOLUMES, this::conditional);
-    }
-
-    private void allowSchedules() {
-        unchanged(CHANGE_VOLUMES, List.of(Command.RemoveSchedule.class));
-        unchanged(
-                CHANGE_CLUSTER,
-                List.of(Command.RemoveSelector.class, Command.ApplySelectors.class));
-
-        checked(
-                Command.SetSchedule.class,
-                c ->
-                        new Command.SetSchedule(
-                                c.volumes(),
-                                c.settings().withBackup(this::task),
-                                System.currentTimeMillis()));
-
-        checked(Command.RequestJob.class, c -> onOfferedStore(c.job(), c));
-        checked(Command.RequestDrill.class, c -> onOfferedStore(c.job(), c));
-        checked(Command.RemoveJob.class, c -> isAdmin() ? c : onOfferedStore(c.job(), c));
-        // The command line sends this after each new schedule, whatever the token's role.
-        rules.allow(
-                Command.ProtectJob.class,
-                CHANGE_VOLUMES,
-                c -> isAdmin() ? group.submit(c) : new Answer.Done());
-        rules.allow(
-                Command.SetSelector.class,
-                CHANGE_CLUSTER,
-                c ->
-                        group.submit(
-                                new Command.SetSelector(
-                                        c.labels(), c.settings().withBackup(this::task))));
-    }
-
-    private void unchanged(Access access, List<Class<? extends Command>> types) {
-        types.forEach(type -> rules.allow(type, access, group::submit));
-    }
-
-    private <C extends Command> void checked(Class<C> type, Function<C, Command> check) {
-        rules.allow(type, CHANGE_VOLUMES, command -> group.submit(check.apply(command)));
+    private Command checked(Command command) {
+        return switch (command) {
+            case Command.GrowVolume _,
+                    Command.FlattenVolume _,
+                    Command.RenameVolume _,
+                    Command.ChangeSettings _,
+                    Command.UndeleteVolume _,
+                    Command.PublishVolume _,
+                    Command.UnpublishVolume _,
+                    Command.LabelSnapshot _,
+                    Command.DeleteSnapshot _,
+                    Command.RemoveSchedule _,
+                    Command.CancelOperation _ ->
+                    command;
+            case Command.CreateVolume c -> creation(c);
+            case Command.CloneSnapshot c -> cloning(c);
+            case Command.ConfigureVolume c -> policyChange(c);
+            case Command.SetLabels c -> labelChange(c);
+            case Command.PurgeVolume c ->
+                    new Command.PurgeVolume(c.volume(), c.deletedMillis(), "");
+            case Command.PlanSnapshots c ->
+                    new Command.PlanSnapshots(
+                            own(c.request()), c.snapshots(), System.currentTimeMillis(), true);
+            case Command.SetSchedule c ->
+                    new Command.SetSchedule(
+                            c.volumes(),
+                            c.settings().withBackup(this::task),
+                            System.currentTimeMillis());
+            case Command.RequestJob c -> onOfferedStore(c.job(), c);
+            case Command.RequestDrill c -> onOfferedStore(c.job(), c);
+            case Command.RemoveJob c -> isAdmin() ? c : onOfferedStore(c.job(), c);
+            case Command.SetSelector c -> {
+                Access.CHANGE_CLUSTER.check(call.token());
+                yield new Command.SetSelector(c.labels(), c.settings().withBackup(this::task));
+            }
+            case Command.RemoveSelector _,
+                    Command.ApplySelectors _,
+                    Command.DrainServer _,
+                    Command.DrainDevice _,
+                    Command.FinalizeUpgrade _,
+                    Command.EnterMaintenance _,
+                    Command.ExitMaintenance _ -> {
+                Access.CHANGE_CLUSTER.check(call.token());
+                yield command;
+            }
+            default -> throw Access.refusal("the request " + command.getClass().getSimpleName());
+        };
     }
 
     private boolean isAdmin() {
@@ -144,11 +114,10 @@ final class RelayedCommands {
 
     private Answer conditional(Command.IfMatch c) {
         if (c.command() instanceof Command.IfMatch) {
-            throw RelayRules.refusal("nested conditions");
+            throw Access.refusal("nested conditions");
         }
         Precondition condition = new Precondition(call.volume(c.volume()), c.tags());
-        return new RelayedCommands(call, call.clusterIf(condition), settings)
-                .rules.answer(c.command());
+        return new RelayedCommands(call, call.clusterIf(condition), settings).submit(c.command());
     }
 
     /** Request ids are shared by the whole cluster, so a token must not choose them. */
@@ -159,7 +128,7 @@ final class RelayedCommands {
 
     private Command.CreateVolume creation(Command.CreateVolume c) {
         if (c.policy().key().isPresent()) {
-            throw RelayRules.refusal("an encryption key");
+            throw Access.refusal("an encryption key");
         }
         return new Command.CreateVolume(
                 own(c.request()),
@@ -188,7 +157,7 @@ final class RelayedCommands {
     /** Puts back the volume's key, which answers hide. */
     private Command policyChange(Command.ConfigureVolume c) {
         if (!c.next().key().equals(c.expected().key())) {
-            throw RelayRules.refusal("an encryption key");
+            throw Access.refusal("an encryption key");
         }
         Optional<WrappedKey> key =
                 call.cluster()
@@ -216,7 +185,7 @@ final class RelayedCommands {
     /** A token names a store. A path or key script of its own would be opened by the runners. */
     private BackupTask task(BackupTask wanted) {
         if (!List.of("", StoreReference.toStore(wanted.store())).contains(wanted.keyFile())) {
-            throw RelayRules.refusal("a key file");
+            throw Access.refusal("a key file");
         }
         return settings.offered(call).named(wanted.store()).task(wanted.keep());
     }

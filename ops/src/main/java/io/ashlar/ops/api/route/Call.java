@@ -74,9 +74,9 @@ public final class Call {
         return cluster.unfiltered();
     }
 
-    /** Like {@link #unfiltered}, with a condition that is not from the request's header. */
+    /** Like {@link #cluster}, with a condition that is not from the request's header. */
     public TokenClient clusterIf(Precondition wanted) {
-        return caller.client().forRequest(key, Optional.of(wanted)).unfiltered();
+        return caller.client().forRequest(key, Optional.of(wanted));
     }
 
     /** The metadata client with only the token, for the steps of a job and for cleaning up. */

@@ -11,7 +11,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.RequestKey;
-import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.cluster.Precondition;
@@ -28,6 +27,7 @@ import java.util.UUID;
  * prefix and the quotas together with the change, and records the event for the audit log. The
  * group knows no token for a query, so this client checks the {@link Access} that a query needs,
  * and limits the answer to the token's prefix. Both refuse a request that they have no rule for.
+ * {@link TenantFields} applies to the answers of both.
  */
 public final class TokenClient implements ClusterAccess {
 
@@ -51,6 +51,7 @@ public final class TokenClient implements ClusterAccess {
     private final Optional<Attempt> attempt;
     private final boolean filtered;
     private final TenantQueries tenant;
+    private final TenantFields fields;
 
     /** A request repeats its query until the handover has happened, and gets one event. */
     private final Set<String> recordedHandovers = new HashSet<>();
@@ -74,6 +75,7 @@ public final class TokenClient implements ClusterAccess {
         this.attempt = attempt;
         this.filtered = filtered;
         this.tenant = new TenantQueries(token, group);
+        this.fields = new TenantFields(token);
     }
 
     /** Returns a client on which each type of command takes effect at most once for this key. */
@@ -106,10 +108,6 @@ public final class TokenClient implements ClusterAccess {
 
     @Override
     public Answer submit(Command command) {
-        if (token.role() == Role.VIEWER) { // the metadata group ranks it above the role replication
-            return new Answer.Rejected(
-                    ErrorCode.DENIED, "token '%s' may only read".formatted(token.name()));
-        }
         Optional<RequestKey> commandKey =
                 key.map(request -> {
                     String name = request.id() + command.getClass().getSimpleName();
@@ -117,9 +115,11 @@ public final class TokenClient implements ClusterAccess {
                             UUID.nameUUIDFromBytes(name.getBytes(UTF_8)), request.fingerprint());
                 });
         attempt.ifPresent(Attempt::beforeCommand);
-        return group.submit(
-                new Command.OnBehalf(
-                        token.id(), commandKey, attempt.map(Attempt::number), command));
+        Answer answer =
+                group.submit(
+                        new Command.OnBehalf(
+                                token.id(), commandKey, attempt.map(Attempt::number), command));
+        return filtered && !token.prefix().isEmpty() ? fields.hideIn(answer) : answer;
     }
 
     @Override
@@ -133,7 +133,9 @@ public final class TokenClient implements ClusterAccess {
             if (query instanceof Query.WantHandover wanted) {
                 recordHandover(Access.volume(token, wanted.volume()));
             }
-            return token.prefix().isEmpty() ? group.ask(query) : tenant.answer(query);
+            return token.prefix().isEmpty()
+                    ? group.ask(query)
+                    : fields.hideIn(tenant.answer(query));
         } catch (StorageException e) {
             if (e.code() == ErrorCode.UNAVAILABLE) {
                 throw e;

@@ -83,20 +83,16 @@ public final class SpaceRoutes {
                                 call.text(CLASS).orElse(""),
                                 call.text(CURSOR).orElse(""),
                                 call.text(LIMIT).map(Integer::parseInt).orElse(DEFAULT_LIMIT)));
-        return new SpaceReport(
-                all.classes(),
-                anonymous ? List.of() : all.prefixes(),
-                all.volumes().stream().map(volume -> volume.seenBy(call::sees)).toList(),
-                all.next());
+        return anonymous
+                ? new SpaceReport(all.classes(), List.of(), all.volumes(), all.next())
+                : all;
     }
 
     private static VolumeSpaceReport volume(Call call) {
-        VolumeSpaceReport space =
-                VolumeSpaceReport.ask(
-                                call.cluster(),
-                                call.cluster().volumeOrRetained(call.volume()).volume().id())
-                        .orElseThrow(() -> call.notFound("volume"));
-        return new VolumeSpaceReport(space.volume().seenBy(call::sees), space.snapshots());
+        return VolumeSpaceReport.ask(
+                        call.cluster(),
+                        call.cluster().volumeOrRetained(call.volume()).volume().id())
+                .orElseThrow(() -> call.notFound("volume"));
     }
 
     private static CapacityReport capacity(Call call) {

@@ -144,7 +144,7 @@ public final class ReplicationRoutes {
                         .answers(
                                 200,
                                 ReplicationReport.class,
-                                call -> new RoleChanges(call.unfiltered(), name(call)).demote()),
+                                call -> new RoleChanges(call.cluster(), name(call)).demote()),
                 Route.of(
                                 "POST " + ONE + "/promote",
                                 "promoteReplication",
@@ -159,7 +159,7 @@ public final class ReplicationRoutes {
                         .answers(
                                 200,
                                 ReplicationReport.class,
-                                call -> new RoleChanges(call.unfiltered(), name(call)).rejoin()),
+                                call -> new RoleChanges(call.cluster(), name(call)).rejoin()),
                 Route.of(
                                 "POST " + ONE + "/test",
                                 "testReplication",
@@ -171,7 +171,7 @@ public final class ReplicationRoutes {
                                 ReplicaDrill.DrillClones.class,
                                 (call, wanted) ->
                                         ReplicaDrill.run(
-                                                call.clusterWithoutKey().unfiltered(),
+                                                call.clusterWithoutKey(),
                                                 group(call).row().name(),
                                                 wanted.point,
                                                 wanted.suffix.orElse("-test"),
@@ -241,8 +241,7 @@ public final class ReplicationRoutes {
         String volume = group(call).view().members().getFirst().name();
         boolean force = wanted.force.orElse(false);
         if (force) {
-            new RoleChanges(call.unfiltered(), name(call))
-                    .checkLoss(wanted.acceptLoss.orElse(false));
+            new RoleChanges(call.cluster(), name(call)).checkLoss(wanted.acceptLoss.orElse(false));
         }
         return jobs.start(
                 call,

@@ -163,17 +163,7 @@ public record Volume(
     static Map<VolumeId, VolumeContent> contents(Call call, Answer.Volumes listed) {
         Query query = new Query.ShowContents(listed.volumes().stream().map(VolumeRow::id).toList());
         return call.cluster().ask(query, Answer.Contents.class).volumes().stream()
-                .collect(
-                        Collectors.toMap(
-                                VolumeContent::id,
-                                row ->
-                                        call.sees(row.parent())
-                                                ? row
-                                                : new VolumeContent(
-                                                        row.id(),
-                                                        "",
-                                                        row.dataBytes(),
-                                                        row.settings())));
+                .collect(Collectors.toMap(VolumeContent::id, row -> row));
     }
 
     @Override

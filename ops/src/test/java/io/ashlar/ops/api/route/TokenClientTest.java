@@ -4,33 +4,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.Period;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TokenRow;
+import io.ashlar.metadata.model.VolumeCondition;
+import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.replication.RemoteRow;
 import io.ashlar.ops.cluster.Tokens;
 import io.ashlar.ops.testing.MemoryCluster;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Sends every type of command and query with each kind of token, about another user's volume. */
@@ -49,6 +42,7 @@ class TokenClientTest {
 
     private final MemoryCluster cluster = MemoryCluster.takingSnapshots();
     private final VolumeId foreign = cluster.create(FOREIGN, 3).volume().id();
+    private final SampleRequests samples = new SampleRequests(FOREIGN, foreign);
     private final TokenClient admin = client("admin", Role.ADMIN, "");
     private final TokenClient viewer = client("viewer", Role.VIEWER, "");
     private final TokenClient tenant = client("tenant", Role.VOLUMES, "a-");
@@ -71,7 +65,7 @@ class TokenClientTest {
     }
 
     private List<String> deniedQueries(TokenClient client) {
-        return all(Query.class).stream()
+        return samples.all(Query.class).stream()
                 .filter(query -> isDenied(client.ask(query)))
                 .map(query -> query.getClass().getSimpleName())
                 .sorted()
@@ -94,7 +88,7 @@ class TokenClientTest {
 
     @Test
     void theTokenOfARemoteMaySendNoQuery() {
-        assertEquals(all(Query.class).size(), deniedQueries(remote).size());
+        assertEquals(samples.all(Query.class).size(), deniedQueries(remote).size());
     }
 
     @Test
@@ -103,7 +97,7 @@ class TokenClientTest {
         cluster.schedule(FOREIGN, "/secret", 0);
         cluster.report(1, List.of(new ServerReport.VolumeUse(FOREIGN, 1, 1, 1, 1, 1, 0, 0)));
         int telling = 0;
-        for (Query query : all(Query.class)) {
+        for (Query query : samples.all(Query.class)) {
             String seen = tenant.ask(query).toString();
             assertFalse(seen.contains("secret"), query + ": " + seen);
             telling += admin.ask(query).toString().contains("secret") ? 1 : 0;
@@ -124,6 +118,43 @@ class TokenClientTest {
     }
 
     @Test
+    void noAnswerTellsATenantTheFormerNameOfItsVolume() {
+        cluster.markOutOfSync(
+                cluster.volume(FOREIGN),
+                cluster.volume(FOREIGN).extents().getFirst().mirrors().getLast(),
+                1);
+        cluster.submit(new Command.RenameVolume(FOREIGN, "a-mine", false), Answer.Volume.class);
+        assertEquals(List.of(FOREIGN), admin.volume("a-mine").volume().formerNames());
+
+        Command label = new Command.SetLabels("a-mine", Map.of("k", "v"), Set.of());
+        assertEquals(List.of(), tenant.volume("a-mine").volume().formerNames());
+        assertEquals(
+                List.of(), tenant.submit(label, Answer.Volume.class).view().volume().formerNames());
+    }
+
+    @Test
+    void aTenantSeesTheSubjectOfAFaultOnlyIfItIsTheSource() {
+        List<VolumeFault> faults =
+                Stream.of(VolumeFault.Kind.values())
+                        .map(kind -> VolumeFault.of(kind, List.of(), "subject"))
+                        .toList();
+        VolumeCondition condition =
+                new VolumeCondition(foreign, 3, 3, 3, faults, Optional.empty(), Optional.empty());
+
+        Answer seen =
+                new TenantFields(Caller.ANONYMOUS)
+                        .hideIn(new Answer.Conditions(List.of(condition)));
+
+        assertEquals(
+                List.of(VolumeFault.Kind.NO_SOURCE, VolumeFault.Kind.SOURCE),
+                ((Answer.Conditions) seen)
+                        .conditions().getFirst().faults().stream()
+                                .filter(fault -> fault.subject().equals("subject"))
+                                .map(VolumeFault::kind)
+                                .toList());
+    }
+
+    @Test
     void aRepeatedQueryForAHandoverHasOneEvent() {
         int before = cluster.events().size();
 
@@ -135,7 +166,7 @@ class TokenClientTest {
 
     @Test
     void noCommandOfAViewerOrOfAnotherUserIsAccepted() {
-        for (Command command : all(Command.class)) {
+        for (Command command : samples.all(Command.class)) {
             assertTrue(isDenied(viewer.submit(command)), command::toString);
             assertTrue(isDenied(remote.submit(command)), command::toString);
             // These two clean up after a job, and find nothing to remove here.
@@ -143,54 +174,6 @@ class TokenClientTest {
                     || command instanceof Command.RemoveSource)) {
                 assertTrue(isDenied(tenant.submit(command)), command::toString);
             }
-        }
-    }
-
-    private <T> List<T> all(Class<T> kind) {
-        return Stream.of(kind.getPermittedSubclasses())
-                .map(type -> kind.cast(Objects.requireNonNull(sample(type), type.getName())))
-                .toList();
-    }
-
-    /** Returns a value that names the foreign volume; null if its constructor refuses that. */
-    private @Nullable Object sample(Type type) {
-        if (type instanceof ParameterizedType generic) {
-            Stream<Object> item = Stream.ofNullable(sample(generic.getActualTypeArguments()[0]));
-            return switch (((Class<?>) generic.getRawType()).getSimpleName()) {
-                case "List" -> item.toList();
-                case "Set" -> Set.of();
-                case "Map" -> Map.of();
-                default -> Optional.empty();
-            };
-        }
-        Class<?> plain = (Class<?>) type;
-        return switch (plain.getSimpleName()) {
-            case "String" -> FOREIGN;
-            case "VolumeId" -> foreign;
-            case "int" -> 1;
-            case "long", "Long" -> 1L;
-            case "double" -> 0.0;
-            case "boolean" -> true;
-            case "UUID" -> new UUID(0, 1);
-            case "Duration" -> Duration.ofHours(1);
-            case "Period" -> Period.parse("1d");
-            case "VolumeSelection" -> VolumeSelection.ALL;
-            case "Command" -> sample(Command.CreateVolume.class);
-            case String _ when plain.isEnum() -> plain.getEnumConstants()[0];
-            case String _ when plain.isRecord() -> construct(plain);
-            default -> null;
-        };
-    }
-
-    private @Nullable Object construct(Class<?> type) {
-        List<RecordComponent> fields = List.of(type.getRecordComponents());
-        try {
-            return type.getConstructor(
-                            fields.stream().map(RecordComponent::getType).toArray(Class<?>[]::new))
-                    .newInstance(
-                            fields.stream().map(field -> sample(field.getGenericType())).toArray());
-        } catch (ReflectiveOperationException _) {
-            return null;
         }
     }
 }

@@ -2,19 +2,21 @@ package io.ashlar.ops.api.resource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.ops.api.job.ApiSettings;
 import io.ashlar.ops.api.route.Call;
+import io.ashlar.ops.api.route.SampleRequests;
 import io.ashlar.ops.api.route.TestCalls;
-import io.ashlar.ops.testing.FaultyClient;
-import java.util.List;
+import io.ashlar.ops.testing.MemoryCluster;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Requires a decision for each new command: may a token send it? */
-class RelayRulesTest {
+class RelayedCommandsTest {
     private static final String REFUSED_COMMANDS =
             """
             AcquireLease AddToReplication AdoptIdentity AdvanceReplication AdvanceSnapshot
@@ -38,28 +40,30 @@ class RelayRulesTest {
             AbandonSource ChangeSource ClaimSource CreateFromSource RemoveSource ReportSource
             """;
 
-    private final Call call = TestCalls.anonymous(new FaultyClient());
+    private final Call call = TestCalls.anonymous(MemoryCluster.takingSnapshots());
     private final ApiSettings settings =
             new ApiSettings(Optional.empty(), Map.of(), Optional.empty());
 
     @Test
     void everyCommandIsAllowedOrListedAsRefused() {
-        assertRefused(
-                REFUSED_COMMANDS,
-                Command.class,
-                new RelayedCommands(call, call.cluster(), settings).rules());
+        assertEquals(
+                Stream.of(REFUSED_COMMANDS.strip().split("\\s+")).sorted().toList(),
+                new SampleRequests("db", new VolumeId(1))
+                        .all(Command.class).stream()
+                                .filter(this::hasNoRule)
+                                .map(command -> command.getClass().getSimpleName())
+                                .sorted()
+                                .toList(),
+                "either give each a rule, or list it here as refused");
     }
 
-    private static <T> void assertRefused(String names, Class<T> kind, RelayRules<T> rules) {
-        List<String> refused = List.of(names.split("\\s+", -1));
-        assertEquals(
-                List.of(),
-                Stream.of(kind.getPermittedSubclasses())
-                        .filter(type ->
-                                rules.allows(type) == refused.contains(type.getSimpleName()))
-                        .map(Class::getSimpleName)
-                        .sorted()
-                        .toList(),
-                "either give each a rule, or list it here as refused");
+    private boolean hasNoRule(Command command) {
+        try {
+            var _ = new RelayedCommands(call, call.cluster(), settings).submit(command);
+            return false;
+        } catch (StorageException e) {
+            return String.valueOf(e.getMessage())
+                    .contains("does not accept the request " + command.getClass().getSimpleName());
+        }
     }
 }
