@@ -56,6 +56,11 @@ public interface MetadataClient extends AutoCloseable {
         return ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
     }
 
+    /** Lists the servers and their devices. */
+    default Answer.Servers listServers() {
+        return ask(new Query.ListServers(), Answer.Servers.class);
+    }
+
     /** Lists the servers, with their reports and problems. */
     default Answer.Servers serverDetails() {
         return ask(new Query.ListServers(true), Answer.Servers.class);
@@ -74,6 +79,11 @@ public interface MetadataClient extends AutoCloseable {
     /** Reads a volume by name. */
     default VolumeView volume(String name) {
         return ask(new Query.ShowVolume(name), Answer.Volume.class).view();
+    }
+
+    /** Reads a volume by id, even a deleted one that is kept. */
+    default VolumeView volume(VolumeId id) {
+        return ask(new Query.ReadVolume(id), Answer.Volume.class).view();
     }
 
     /**

@@ -5,13 +5,10 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.SubsystemNqn;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications.Publication;
-import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.load.BlockClient;
@@ -123,7 +120,9 @@ final class BenchCommand implements Runnable {
         String hostNqn =
                 NodeNqn.isNodeId(host) ? new NodeNqn(host, publication.number()).toString() : host;
         List<HostPort> addresses =
-                NvmePaths.of(view, servers()).stream().map(NvmePort::address).toList();
+                NvmePaths.of(view, session.listServers().servers()).stream()
+                        .map(NvmePort::address)
+                        .toList();
         HostOptions plain = HostOptions.of(hostNqn);
         HostOptions options = nvmeTlsKey.map(TlsKeyFile::read).map(plain::withTls).orElse(plain);
         try (Initiator initiator = new Initiator(options)) {
@@ -133,10 +132,6 @@ final class BenchCommand implements Runnable {
                     "nvme+tcp://" + path.address() + "/" + nqn,
                     job -> measure(client, path.namespace().bytes(), job));
         }
-    }
-
-    private List<ServerRow> servers() {
-        return session.ask(new Query.ListServers(), Answer.Servers.class).servers();
     }
 
     private Publication publication(VolumeView view, String host) {

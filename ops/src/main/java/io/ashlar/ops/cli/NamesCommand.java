@@ -2,7 +2,6 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.RecoverableVolume;
@@ -97,7 +96,6 @@ final class NamesCommand implements Runnable {
     }
 
     private static Stream<String> servers(MetadataClient metadata) {
-        return metadata.ask(new Query.ListServers(), Answer.Servers.class).servers().stream()
-                .map(server -> server.id().name());
+        return metadata.listServers().servers().stream().map(server -> server.id().name());
     }
 }

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Rejections;
-import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.Set;
@@ -28,11 +27,6 @@ public final class Answers {
     /** Returns the volume in an answer. */
     public static VolumeView volume(Answer answer) {
         return expect(answer, Answer.Volume.class).view();
-    }
-
-    /** Returns a reader that lists volumes page by page. */
-    public static VolumePages volumePages(MetadataClient metadata) {
-        return new VolumePages(query -> expect(metadata.ask(query), Answer.Volumes.class));
     }
 
     /**

@@ -3,9 +3,7 @@ package io.ashlar.ops.cluster;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Polling;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 
@@ -39,9 +37,7 @@ public final class CoordinatorRefresh {
                                         TIMEOUT.toSeconds()));
             }
 
-            now =
-                    metadata.ask(new Query.ReadVolume(changed.volume().id()), Answer.Volume.class)
-                            .view();
+            now = metadata.volume(changed.volume().id());
         }
         return now;
     }

@@ -40,10 +40,7 @@ public final class FreeSpace {
 
     /** Returns the reports of the servers that have one of the devices. */
     public List<ServerReport> reports() {
-        return Answers.retryWhileUnavailable(() -> cluster.serverDetails())
-                .reports()
-                .values()
-                .stream()
+        return Answers.retryWhileUnavailable(cluster::serverDetails).reports().values().stream()
                 .filter(report ->
                         report.devices().stream().map(DeviceSpace::device).anyMatch(devices))
                 .toList();

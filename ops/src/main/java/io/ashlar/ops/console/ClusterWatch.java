@@ -212,7 +212,7 @@ public final class ClusterWatch {
 
     private View refresh() {
         Answer.Status status = metadata.ask(new Query.ShowStatus(), Answer.Status.class);
-        Answer.Servers servers = metadata.ask(new Query.ListServers(true), Answer.Servers.class);
+        Answer.Servers servers = metadata.serverDetails();
         Faults now = Faults.of(status, servers);
 
         waiting = DegradedVolumes.waiting(status);

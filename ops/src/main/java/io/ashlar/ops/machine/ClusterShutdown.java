@@ -4,8 +4,6 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
@@ -41,7 +39,7 @@ public final class ClusterShutdown {
             return;
         }
         List<ServerId> alive =
-                cluster.ask(new Query.ListServers(false), Answer.Servers.class).servers().stream()
+                cluster.listServers().servers().stream()
                         .filter(row -> row.state() == ServerState.ALIVE)
                         .map(ServerRow::id)
                         .toList();

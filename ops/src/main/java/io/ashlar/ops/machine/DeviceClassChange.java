@@ -4,7 +4,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import java.util.Optional;
@@ -25,7 +24,7 @@ public final class DeviceClassChange {
      *     one has the same path
      */
     public void run(ServerId server, String device, DeviceClass deviceClass) {
-        Answer.Servers servers = metadata.ask(new Query.ListServers(), Answer.Servers.class);
+        Answer.Servers servers = metadata.listServers();
         DeviceRow row = DeviceNames.resolve(servers, server.name(), Optional.of(device)).getFirst();
         metadata.submit(
                 new Command.SetDeviceClass(

@@ -37,7 +37,7 @@ public final class LastCopies {
      * kept, and that have no name.
      */
     public static List<String> find(MetadataClient metadata, ServerId server, Set<DeviceId> kept) {
-        Answer.Servers known = metadata.ask(new Query.ListServers(), Answer.Servers.class);
+        Answer.Servers known = metadata.listServers();
         Set<DeviceId> usable = new HashSet<>(kept);
         for (DeviceRow device : known.devices()) {
             if (device.state() == DeviceState.ONLINE && isAlive(known, device.server())) {

@@ -57,7 +57,7 @@ public final class MirrorMoves {
                     "volume '%s' has extents 0 to %d, not %d"
                             .formatted(volume, view.extents().size() - 1, extent.get()));
         }
-        Answer.Servers servers = servers();
+        Answer.Servers servers = metadata.listServers();
         List<DeviceId> sources = devices(servers, from);
         List<MirrorId> mirrors =
                 view.extents().stream()
@@ -171,7 +171,10 @@ public final class MirrorMoves {
 
     /** Starts or stops draining a device, which is named by its directory or id. */
     public DeviceId drain(String server, String device, boolean draining) {
-        DeviceId id = DeviceNames.resolve(servers(), server, Optional.of(device)).getFirst().id();
+        DeviceId id =
+                DeviceNames.resolve(metadata.listServers(), server, Optional.of(device))
+                        .getFirst()
+                        .id();
         metadata.submit(
                 new Command.DrainDevice(new ServerId(server), id, draining), Answer.Done.class);
         return id;
@@ -183,7 +186,7 @@ public final class MirrorMoves {
      */
     public void awaitDrained(DeviceId device, Wait wait) {
         while (true) {
-            Answer.Servers servers = Answers.retryWhileUnavailable(this::servers);
+            Answer.Servers servers = Answers.retryWhileUnavailable(metadata::listServers);
             int at = servers.devices().stream().map(DeviceRow::id).toList().indexOf(device);
             if (at < 0 || servers.usage().get(at).mirrors() == 0) {
                 return;
@@ -237,12 +240,7 @@ public final class MirrorMoves {
     }
 
     private Answer.Servers serversWithProblems() {
-        return Answers.retryWhileUnavailable(
-                () -> metadata.ask(new Query.ListServers(true), Answer.Servers.class));
-    }
-
-    private Answer.Servers servers() {
-        return metadata.ask(new Query.ListServers(), Answer.Servers.class);
+        return Answers.retryWhileUnavailable(metadata::serverDetails);
     }
 
     /** Returns the devices that {@code SERVER} or {@code SERVER:DEVICE} names. */

@@ -5,9 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.time.Polling;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
@@ -129,7 +127,7 @@ public final class RollingRestart {
     }
 
     private List<ServerRow> servers() {
-        return metadata.ask(new Query.ListServers(false), Answer.Servers.class).servers();
+        return metadata.listServers().servers();
     }
 
     /**

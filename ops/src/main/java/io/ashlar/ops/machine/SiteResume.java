@@ -83,7 +83,7 @@ public final class SiteResume {
     /** Waits until every live server has said which of its mirrors lost power. */
     private Answer.Servers awaitReports() {
         for (Polling polling = new Polling(); ; polling.pause()) {
-            Answer.Servers servers = servers();
+            Answer.Servers servers = metadata.serverDetails();
 
             Optional<DeviceRow> silent =
                     servers.devices().stream()
@@ -139,16 +139,16 @@ public final class SiteResume {
 
     private void find() {
         List<VolumeView> views = new ArrayList<>();
-        MetadataClient cluster = metadata;
+
         VolumeSelection unavailable =
                 new VolumeSelection("", Optional.of(VolumeState.UNAVAILABLE), "", 0);
         for (VolumeRow row :
                 metadata.volumePages().withRetained().all(true, unavailable).volumes()) {
-            cluster.findView(new Query.ReadVolume(row.id()))
+            metadata.findView(new Query.ReadVolume(row.id()))
                     .filter(VolumeReference::hasName)
                     .ifPresent(views::add);
         }
-        views.addAll(new VolumeLookup(cluster).withoutName());
+        views.addAll(new VolumeLookup(metadata).withoutName());
         Map<VolumeId, VolumeCondition> conditions =
                 Conditions.of(metadata, views.stream().map(view -> view.volume().id()).toList());
         for (VolumeView view : views) {
@@ -187,7 +187,7 @@ public final class SiteResume {
      * other servers, or running and cut off from the metadata group.
      */
     private void checkNotRunning() {
-        Answer.Servers servers = servers();
+        Answer.Servers servers = metadata.serverDetails();
 
         Set<ServerId> toProbe = new TreeSet<>();
         for (Waiting volume : waiting) {
@@ -283,7 +283,7 @@ public final class SiteResume {
      * about.
      */
     private void checkStillReachable(Waiting volume) {
-        Answer.Servers servers = metadata.ask(new Query.ListServers(false), Answer.Servers.class);
+        Answer.Servers servers = metadata.listServers();
         for (LocationRow at : volume.view.locations().values()) {
             if (volume.suspects.contains(at.mirror()) && !isOnline(servers, at)) {
                 throw new StorageException(
@@ -326,9 +326,9 @@ public final class SiteResume {
         if (others.stream().anyMatch(other -> other.name().equals(name))) {
             return;
         }
-        MetadataClient cluster = metadata;
+
         Polling polling = new Polling();
-        while (cluster.findView(new Query.ReadVolume(volume.view.volume().id()))
+        while (metadata.findView(new Query.ReadVolume(volume.view.volume().id()))
                 .filter(view -> view.extents().stream().anyMatch(ExtentRow::overridden))
                 .isPresent()) {
             if (polling.exceeds(TIMEOUT)) {
@@ -339,9 +339,5 @@ public final class SiteResume {
             }
             polling.pause();
         }
-    }
-
-    private Answer.Servers servers() {
-        return metadata.serverDetails();
     }
 }

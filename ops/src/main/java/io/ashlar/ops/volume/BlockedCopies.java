@@ -42,8 +42,7 @@ public final class BlockedCopies {
     }
 
     public static BlockedCopies read(MetadataClient metadata) {
-        return new BlockedCopies(
-                metadata, Answers.retryWhileUnavailable(() -> metadata.serverDetails()));
+        return new BlockedCopies(metadata, Answers.retryWhileUnavailable(metadata::serverDetails));
     }
 
     /**

@@ -4,7 +4,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.MissingData;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.cluster.Answers;
@@ -37,10 +36,7 @@ public final class MissingDataLabel {
     private synchronized void change(UnaryOperator<String> change) {
         var _ =
                 Answers.retryWhileUnavailable(() -> {
-                    VolumeRow volume =
-                            cluster.ask(new Query.ReadVolume(id), Answer.Volume.class)
-                                    .view()
-                                    .volume();
+                    VolumeRow volume = cluster.volume(id).volume();
                     String before = volume.labels().getOrDefault(MissingData.LABEL, "");
                     String after = change.apply(before);
                     if (!after.equals(before)) {

@@ -63,7 +63,7 @@ public record NvmeReport(
         return of(
                 metadata.clusterId(),
                 view,
-                metadata.ask(new Query.ListServers(), Answer.Servers.class).servers(),
+                metadata.listServers().servers(),
                 metadata.ask(new Query.ReadIdentity(view.volume().id()), Answer.Identity.class)
                         .adopted());
     }

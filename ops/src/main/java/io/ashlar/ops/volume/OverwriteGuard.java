@@ -3,8 +3,6 @@ package io.ashlar.ops.volume;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.RewriteRow;
@@ -134,11 +132,7 @@ final class OverwriteGuard {
 
     private boolean isOnlyCopying() {
         List<ServerReport.VolumeUse> uses =
-                cluster
-                        .ask(new Query.ListServers(true), Answer.Servers.class)
-                        .reports()
-                        .values()
-                        .stream()
+                cluster.serverDetails().reports().values().stream()
                         .flatMap(report -> report.volumes().stream())
                         .filter(use -> use.volume().equals(volume))
                         .toList();

@@ -9,7 +9,6 @@ import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteProgress;
 import io.ashlar.metadata.model.RewriteProgress.Phase;
 import io.ashlar.metadata.model.RewriteProgress.Undo;
@@ -102,11 +101,7 @@ final class RewriteAttempt implements AutoCloseable {
                             e);
         }
         // The volume may have grown before the start. From now on it cannot.
-        VolumeRow now =
-                Answers.retryWhileUnavailable(() ->
-                                cluster.ask(new Query.ReadVolume(volume.id()), Answer.Volume.class))
-                        .view()
-                        .volume();
+        VolumeRow now = Answers.retryWhileUnavailable(() -> cluster.volume(volume.id())).volume();
         return new RewriteAttempt(cluster, now, row, changes + 1);
     }
 
@@ -180,8 +175,7 @@ final class RewriteAttempt implements AutoCloseable {
     }
 
     private boolean isReservationKept() {
-        VolumeView view =
-                cluster.ask(new Query.ReadVolume(volume.id()), Answer.Volume.class).view();
+        VolumeView view = cluster.volume(volume.id());
         List<Long> sizes = reserved().toList();
         Map<MirrorId, Long> wanted = new HashMap<>();
         view.extents().stream()

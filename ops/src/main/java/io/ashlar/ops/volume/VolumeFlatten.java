@@ -7,7 +7,6 @@ import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.ServerReport;
@@ -75,7 +74,7 @@ public final class VolumeFlatten {
     }
 
     private VolumeView read(VolumeId id) {
-        VolumeView view = metadata.ask(new Query.ReadVolume(id), Answer.Volume.class).view();
+        VolumeView view = metadata.volume(id);
         if (!view.volume().live()) { // its row names no parent either
             throw new StorageException(ErrorCode.NOT_FOUND, "volume '" + name + "' was deleted");
         }

@@ -46,7 +46,7 @@ public final class VolumeHandover {
         long sentAt = startNanos;
         while (System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            Lease lease = lease(wanted);
+            Lease lease = metadata.volume(wanted.volume()).volume().lease();
             if (lease.epoch() > wanted.epoch() && lease.holder().isPresent()) {
                 ServerId holder = lease.holder().get().server();
                 if (!holder.equals(wanted.to())) {
@@ -77,12 +77,5 @@ public final class VolumeHandover {
                 done.to().name(),
                 epoch,
                 (System.nanoTime() - startNanos) / 1e9);
-    }
-
-    private Lease lease(Answer.Handover wanted) {
-        return metadata.ask(new Query.ReadVolume(wanted.volume()), Answer.Volume.class)
-                .view()
-                .volume()
-                .lease();
     }
 }

@@ -10,7 +10,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OverrideInSync;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
@@ -149,7 +148,7 @@ public final class VolumeOverride {
 
     private OverrideReport report(VolumeView view, ExtentRow extent, boolean done) {
         Map<DeviceId, DeviceRow> devices =
-                metadata.ask(new ListServers(), Answer.Servers.class).devices().stream()
+                metadata.listServers().devices().stream()
                         .collect(Collectors.toMap(DeviceRow::id, Function.identity()));
         boolean member = extent.current().contains(chosen);
         List<OverrideReport.Mirror> mirrors = new ArrayList<>();

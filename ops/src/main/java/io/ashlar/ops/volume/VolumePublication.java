@@ -9,7 +9,6 @@ import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.RewriteRow;
@@ -174,7 +173,7 @@ public final class VolumePublication {
     }
 
     private List<ServerRow> servers() {
-        return metadata.ask(new Query.ListServers(), Answer.Servers.class).servers();
+        return metadata.listServers().servers();
     }
 
     /** Does not wait for a dead coordinator: its successor starts with the current list. */

@@ -542,7 +542,7 @@ public final class VolumeRewrite {
      */
     private void awaitAttachable() {
         try {
-            VolumeView view = cluster.ask(new Query.ReadVolume(id), Answer.Volume.class).view();
+            VolumeView view = cluster.volume(id);
             if (view.hasLiveHolder()) {
                 CoordinatorRefresh.await(cluster, view);
             }

@@ -9,7 +9,6 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.raft.PeerState;
@@ -151,9 +150,7 @@ public final class ServerRoutes {
     }
 
     private static List<Server> all(Call call) {
-        return ServersReport.of(
-                        call.cluster().ask(new Query.ListServers(true), Answer.Servers.class))
-                .servers();
+        return ServersReport.of(call.cluster().serverDetails()).servers();
     }
 
     private static Server show(Call call) {

@@ -15,7 +15,6 @@ import io.ashlar.dataplane.store.log.DeviceResize;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.RemoveDevice;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
@@ -71,10 +70,7 @@ public record DeviceCommands(Session session) {
             @Parameters(paramLabel = "DEVICE") String device) {
         ServerId owner = new ServerId(server);
         List<DeviceRow> named =
-                DeviceNames.resolve(
-                        session.ask(new ListServers(), Answer.Servers.class),
-                        server,
-                        Optional.of(device));
+                DeviceNames.resolve(session.listServers(), server, Optional.of(device));
         // Prefer a failed device, because its replacement has the same path.
         List<DeviceRow> failed =
                 named.stream().filter(row -> row.state() == DeviceState.FAILED).toList();
@@ -231,7 +227,7 @@ public record DeviceCommands(Session session) {
                                 new StorageException(
                                         ErrorCode.NOT_FOUND,
                                         device + " is not an Ashlar device: is its disk mounted?"));
-        Answer.Servers known = session.ask(new Query.ListServers(), Answer.Servers.class);
+        Answer.Servers known = session.listServers();
         ServerRow server = ownerOf(id, known);
         if (server.state() == ServerState.ALIVE) {
             throw new StorageException(
