@@ -13,12 +13,11 @@ import io.ashlar.ops.report.TextTable;
 import io.ashlar.ops.report.Warning;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * All servers with their devices, ordered by name.
@@ -103,30 +102,18 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
 
     /** Builds the report from the metadata group's answer. */
     public static ServersReport of(Answer.Servers answer) {
-        List<DeviceRow> devices = answer.devices();
-        List<Usage> usage = answer.usage();
-        Map<DeviceRow, Usage> used = new LinkedHashMap<>();
-        for (int i = 0; i < devices.size(); i++) {
-            used.put(devices.get(i), i < usage.size() ? usage.get(i) : Usage.NONE);
-        }
         return new ServersReport(
-                answer.servers().stream()
-                        .map(row ->
-                                server(
-                                        row,
-                                        used,
-                                        answer.reports().getOrDefault(row.id(), ServerReport.NONE)))
-                        .toList(),
+                answer.servers().stream().map(row -> server(row, answer)).toList(),
                 Warning.of(answer.problems()));
     }
 
-    private static Server server(ServerRow row, Map<DeviceRow, Usage> used, ServerReport report) {
-        List<Device> devices = new ArrayList<>();
-        used.forEach((device, usage) -> {
-            if (device.server().equals(row.id())) {
-                devices.add(device(device, usage, report));
-            }
-        });
+    private static Server server(ServerRow row, Answer.Servers all) {
+        ServerReport report = all.reports().getOrDefault(row.id(), ServerReport.NONE);
+        List<Device> devices =
+                IntStream.range(0, all.devices().size())
+                        .filter(i -> all.devices().get(i).server().equals(row.id()))
+                        .mapToObj(i -> device(all.devices().get(i), all.usage().get(i), report))
+                        .toList();
         return new Server(
                 row.id().name(),
                 row.zone(),

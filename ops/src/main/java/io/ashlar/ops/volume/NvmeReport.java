@@ -5,14 +5,11 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.SubsystemNqn;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePaths;
 import io.ashlar.metadata.model.Publications;
-import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -46,43 +43,26 @@ public record NvmeReport(
 
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.:@%+=/-]+");
 
-    /**
-     * Describes all publications of a volume and its snapshots to NVMe hosts, for a volume that has
-     * its own UUID. A replica or a restored volume may have that of its original.
-     */
-    public static List<NvmeReport> of(ClusterId cluster, VolumeView view, List<ServerRow> servers) {
-        return of(cluster, view, servers, Optional.empty());
-    }
-
     /** Describes all publications of a volume and its snapshots to NVMe hosts. */
     public static List<NvmeReport> ask(MetadataClient metadata, VolumeView view) {
         if (view.volume().publications().hosts().isEmpty()
                 && view.snapshots().stream().allMatch(row -> row.publications().rows().isEmpty())) {
             return List.of();
         }
-        return of(
-                metadata.clusterId(),
-                view,
-                metadata.listServers().servers(),
-                metadata.ask(new Query.ReadIdentity(view.volume().id()), Answer.Identity.class)
-                        .adopted());
-    }
-
-    /** Describes the publications of a volume that may have adopted an identity. */
-    public static List<NvmeReport> of(
-            ClusterId cluster,
-            VolumeView view,
-            List<ServerRow> servers,
-            Optional<DiskIdentity> adopted) {
+        ClusterId cluster = metadata.clusterId();
         VolumeRow volume = view.volume();
         List<String> addresses =
-                NvmePaths.of(view, servers).stream()
+                NvmePaths.of(view, metadata.listServers().servers()).stream()
                         .map(port -> port.address().toString())
                         .toList();
         List<NvmeReport> reports = new ArrayList<>();
         if (volume.live()) {
             SubsystemNqn nqn = new SubsystemNqn(cluster, volume.id(), Optional.empty());
-            UUID uuid = adopted.map(DiskIdentity::uuid).orElseGet(nqn::namespaceUuid);
+            UUID uuid =
+                    new DiskIdentities(metadata)
+                            .adopted(volume.id())
+                            .map(DiskIdentity::uuid)
+                            .orElseGet(nqn::namespaceUuid);
             reports.addAll(of(volume.name(), nqn, uuid, volume.publications(), addresses));
         }
         for (SnapshotRow row : view.namedSnapshots()) {

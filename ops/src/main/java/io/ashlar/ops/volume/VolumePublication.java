@@ -12,7 +12,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.RewriteRow;
-import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.ops.attach.Addresses;
@@ -137,14 +136,6 @@ public final class VolumePublication {
                     "'%s' is not an NQN, which starts with 'nqn.': see /etc/nvme/hostnqn on the host"
                             .formatted(hostNqn));
         }
-        // A metadata group without support for NVMe would take the host for an NBD client. It
-        // cannot have recorded an NVMe address.
-        List<ServerRow> servers = servers();
-        if (servers.stream().allMatch(server -> server.nvme().isEmpty())) {
-            throw new StorageException(
-                    ErrorCode.CONFLICT,
-                    "no server listens for NVMe: start the servers with --nvme HOST");
-        }
         Command command = command(hostNqn, readOnly, shared, requireAuth);
         VolumeView view =
                 Answers.retryWhileUnavailable(() -> metadata.submit(command, Answer.Volume.class))
@@ -170,10 +161,6 @@ public final class VolumePublication {
                 .filter(report -> report.name().equals(volume))
                 .map(report -> HostPublicationReport.of(report, view))
                 .toList();
-    }
-
-    private List<ServerRow> servers() {
-        return metadata.listServers().servers();
     }
 
     /** Does not wait for a dead coordinator: its successor starts with the current list. */

@@ -2,7 +2,6 @@ package io.ashlar.ops.volume.cli;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.crypt.MasterKeys;
-import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
@@ -124,17 +123,10 @@ public record VolumeCommands(Session session) {
                                     "Encrypts the volume. The first master key in the file wraps the "
                                             + "volume's key.")
                     Optional<Path> masterKey) {
-        Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
-        VolumePolicy wanted = settings.given().applyTo(VolumeSettings.DEFAULT_POLICY).withKey(key);
+        VolumePolicy base = VolumeSettings.DEFAULT_POLICY.withKey(VolumeCreation.newKey(masterKey));
         VolumeView created =
                 new VolumeCreation(session, settings.given(), Map.of())
-                        .create(name, size.bytes(), extentSize.bytes(), wanted, blockBytes);
-        if (!created.volume().policy().equals(wanted)) {
-            throw new StorageException(
-                    ErrorCode.WRONG_VERSION,
-                    "volume '%s' was created without limits, because the metadata group's version does not support them: upgrade it, then use 'volume set'"
-                            .formatted(name));
-        }
+                        .create(name, size.bytes(), extentSize.bytes(), base, blockBytes);
         printNew(created, List.of());
     }
 
