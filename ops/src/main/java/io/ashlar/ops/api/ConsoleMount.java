@@ -14,18 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Serves the web console under {@code /console/}. Its files are public, but its data is not. */
-final class ConsoleMount {
+record ConsoleMount(ConsoleSite site, SignInLink link) {
 
     private static final String ROOT = "/console";
-
-    private final ConsoleSite site;
-
-    private final SignInLink link;
-
-    ConsoleMount(ConsoleSite site, SignInLink link) {
-        this.link = link;
-        this.site = site;
-    }
 
     /** Whether a request is for one of the console's files or for its data. */
     static boolean covers(Request request) {

@@ -22,16 +22,10 @@ import picocli.CommandLine.ParseResult;
  * Adds {@code --wait}, {@code --no-wait} and {@code --timeout} to the {@link LongRunning} commands,
  * and applies these options before a command runs.
  */
-final class WaitOptions implements IExecutionStrategy {
+record WaitOptions(Session session) implements IExecutionStrategy {
     private static final String WAIT = "--wait";
     private static final String NO_WAIT = "--no-wait";
     private static final String TIMEOUT = "--timeout";
-
-    private final Session session;
-
-    WaitOptions(Session session) {
-        this.session = session;
-    }
 
     static Optional<LongRunning> operation(CommandLine command) {
         AnnotatedElement declared = Subcommands.declaration(command.getCommand());

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
  * The free space that devices report. That of data which was just deleted, or is being compressed,
  * comes with a delay.
  */
-public final class FreeSpace {
+public record FreeSpace(MetadataClient cluster, Predicate<DeviceId> devices) {
 
     /**
      * A refusal stands once the free space has not grown for this long. Servers look for deleted
@@ -29,14 +29,6 @@ public final class FreeSpace {
 
     /** The longest wait for devices that are compressing or reclaiming data. */
     private static final Duration GROWTH_TIMEOUT = Duration.ofMinutes(1);
-
-    private final MetadataClient cluster;
-    private final Predicate<DeviceId> devices;
-
-    public FreeSpace(MetadataClient cluster, Predicate<DeviceId> devices) {
-        this.cluster = cluster;
-        this.devices = devices;
-    }
 
     /** Returns the reports of the servers that have one of the devices. */
     public List<ServerReport> reports() {

@@ -17,7 +17,7 @@ import java.util.HexFormat;
 /**
  * Creates, lists, renews and revokes API tokens. The metadata group sees only the hash of a secret.
  */
-public final class Tokens {
+public record Tokens(MetadataClient metadata) {
     private static final String SECRET_PREFIX = "ashlar_";
     private static final int SECRET_BYTES = 32;
 
@@ -38,12 +38,6 @@ public final class Tokens {
 
     /** See {@link Command.CreateToken}. */
     public record Request(String name, Role role, String prefix, Quota quota, Duration lifetime) {}
-
-    private final MetadataClient metadata;
-
-    public Tokens(MetadataClient metadata) {
-        this.metadata = metadata;
-    }
 
     /** Returns the SHA-256 of a secret, in lower-case hex. */
     public static String hash(String secret) {

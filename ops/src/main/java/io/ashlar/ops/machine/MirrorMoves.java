@@ -31,13 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Moves a volume's mirrors to other devices, drains devices, and waits for either to finish. */
-public final class MirrorMoves {
-
-    private final MetadataClient metadata;
-
-    public MirrorMoves(MetadataClient metadata) {
-        this.metadata = metadata;
-    }
+public record MirrorMoves(MetadataClient metadata) {
 
     /** The moves that one call has started: each mirror goes to one of the targets. */
     public record Started(List<LocationRow> sources, List<DeviceId> targets) {}

@@ -135,11 +135,9 @@ public final class RollingRestart {
      * the check of maintenance mode decides whether the restart continues.
      */
     private void awaitSessions() {
-        Polling polling = new Polling();
-        while (servers().stream().anyMatch(row -> row.state() != ServerState.ALIVE)
-                && !polling.exceeds(units.timeout())) {
-            polling.pause();
-        }
+        Polling.until(
+                units.timeout(),
+                () -> servers().stream().allMatch(row -> row.state() == ServerState.ALIVE));
     }
 
     private void restartServer(Instance server) {

@@ -7,15 +7,7 @@ import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.cluster.ClusterAccess;
 
 /** Drains and removes a server. Both are refused for an NVMe host's last path, unless forced. */
-public final class ServerRetirement {
-
-    private final ClusterAccess cluster;
-    private final ServerId server;
-
-    public ServerRetirement(ClusterAccess cluster, ServerId server) {
-        this.cluster = cluster;
-        this.server = server;
-    }
+public record ServerRetirement(ClusterAccess cluster, ServerId server) {
 
     public void drain(boolean force) {
         submit(new Command.DrainServer(server, true, force));

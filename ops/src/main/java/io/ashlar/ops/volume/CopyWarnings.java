@@ -13,16 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Tells the user what a copy of a volume lacks of its original, and how to set it. */
-public final class CopyWarnings {
-    private final String copy;
-    private final String original;
-    private final Consumer<String> warnings;
-
-    public CopyWarnings(String copy, String original, Consumer<String> warnings) {
-        this.copy = copy;
-        this.original = original;
-        this.warnings = warnings;
-    }
+public record CopyWarnings(String copy, String original, Consumer<String> warnings) {
 
     /**
      * Returns the warnings for a new clone, which has neither the labels nor the schedules of its

@@ -12,12 +12,7 @@ import io.ashlar.metadata.model.IdentityRow;
 import java.util.Optional;
 
 /** Reads and sets the identities by which NVMe hosts mount volumes. */
-public final class DiskIdentities {
-    private final MetadataClient metadata;
-
-    public DiskIdentities(MetadataClient metadata) {
-        this.metadata = metadata;
-    }
+public record DiskIdentities(MetadataClient metadata) {
 
     /** Returns a volume's identity, unless that is its own. */
     public Optional<DiskIdentity> adopted(VolumeId volume) {

@@ -22,15 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Rewraps volume keys with the current master key. The volume keys and the data do not change. */
-public final class KeyRewrap {
-
-    private final MetadataClient metadata;
-    private final MasterKeys keys;
-
-    public KeyRewrap(MetadataClient metadata, MasterKeys keys) {
-        this.metadata = metadata;
-        this.keys = keys;
-    }
+public record KeyRewrap(MetadataClient metadata, MasterKeys keys) {
 
     /** Rewraps the key of one volume, which must be encrypted. */
     public List<String> one(String name) {

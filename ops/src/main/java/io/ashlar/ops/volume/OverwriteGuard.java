@@ -3,6 +3,7 @@ package io.ashlar.ops.volume;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.time.Polling;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Publications.Publication;
 import io.ashlar.metadata.model.RewriteRow;
@@ -16,7 +17,6 @@ import io.ashlar.ops.snapshot.VolumeExports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -30,8 +30,6 @@ final class OverwriteGuard {
      * the last client has left or the lease holder has died.
      */
     private static final Duration LEASE_END = Duration.ofSeconds(15);
-
-    private static final Duration POLL = Duration.ofMillis(100);
 
     private final ClusterAccess cluster;
     private final String volume;
@@ -105,9 +103,9 @@ final class OverwriteGuard {
      */
     void awaitUnused(Duration timeout) {
         boolean canForce = cluster.hasCommandLineOptions();
-        long deadline = System.nanoTime() + timeout.toNanos();
+        Polling polling = Polling.quick();
         for (Optional<Holder> holder = holder(); holder.isPresent(); holder = holder()) {
-            if (System.nanoTime() - deadline > 0) {
+            if (polling.exceeds(timeout)) {
                 if (!isOnlyCopying()) {
                     throw new StorageException(
                             ErrorCode.IN_USE,
@@ -124,9 +122,9 @@ final class OverwriteGuard {
                                         canForce
                                                 ? "; if no client is attached, --force does not wait"
                                                 : ""));
-                deadline = System.nanoTime() + timeout.toNanos();
+                polling = Polling.quick();
             }
-            LockSupport.parkNanos(POLL.toNanos());
+            polling.pause();
         }
     }
 

@@ -18,16 +18,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Lists, undeletes and purges the deleted volumes that are kept for the undelete period. */
-public final class RecoverableVolumes {
+public record RecoverableVolumes(MetadataClient metadata) {
 
     /** The maximum number of volumes that a message names. */
     private static final int MAX_NAMED = 8;
-
-    private final MetadataClient metadata;
-
-    public RecoverableVolumes(MetadataClient metadata) {
-        this.metadata = metadata;
-    }
 
     /** Reads the cluster's settings. */
     public DeletionSettings settings() {

@@ -19,18 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reverts a volume to one of its snapshots, and keeps a snapshot of its old content. */
-public final class SnapshotRevert {
-
-    private final ClusterAccess cluster;
-    private final Consumer<String> warnings;
-
-    private final Progress progress;
-
-    public SnapshotRevert(ClusterAccess cluster, Progress progress, Consumer<String> warnings) {
-        this.progress = progress;
-        this.cluster = cluster;
-        this.warnings = warnings;
-    }
+public record SnapshotRevert(ClusterAccess cluster, Progress progress, Consumer<String> warnings) {
 
     /** Reverts the volume. With {@code force}, it disconnects attached clients. */
     public RevertReport run(SnapshotName name, RewriteRequest request, boolean force) {

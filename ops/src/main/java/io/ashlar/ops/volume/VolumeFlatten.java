@@ -16,15 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Makes a clone independent of its parent snapshot. */
-public final class VolumeFlatten {
-
-    private final MetadataClient metadata;
-    private final String name;
-
-    public VolumeFlatten(MetadataClient metadata, String name) {
-        this.metadata = metadata;
-        this.name = name;
-    }
+public record VolumeFlatten(MetadataClient metadata, String name) {
 
     /** Requests the copy, which runs in the cluster, and returns the volume's rows. */
     public VolumeView start() {

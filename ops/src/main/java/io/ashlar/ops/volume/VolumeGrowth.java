@@ -8,15 +8,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.cluster.CoordinatorRefresh;
 
 /** Grows a volume and waits until its coordinator serves the new size. */
-public final class VolumeGrowth {
-
-    private final MetadataClient metadata;
-    private final String volume;
-
-    public VolumeGrowth(MetadataClient metadata, String volume) {
-        this.metadata = metadata;
-        this.volume = volume;
-    }
+public record VolumeGrowth(MetadataClient metadata, String volume) {
 
     /**
      * Grows the volume. If {@code reconnect} is set, it then closes the clients' connections, so

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /** Moves a volume's lease to another server, and polls until that server holds it. */
-public final class VolumeHandover {
+public record VolumeHandover(MetadataClient metadata, String volume) {
 
     /**
      * How long to wait for the handover. The lease holder normally receives the request with its
@@ -27,14 +27,6 @@ public final class VolumeHandover {
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
-    private final MetadataClient metadata;
-    private final String volume;
-
-    public VolumeHandover(MetadataClient metadata, String volume) {
-        this.metadata = metadata;
-        this.volume = volume;
-    }
 
     public HandoverReport run(Optional<ServerId> to) {
         long startNanos = System.nanoTime();

@@ -18,12 +18,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Changes the labels of volumes, and finds volumes by them. */
-public final class VolumeLabels {
-    private final MetadataClient metadata;
-
-    public VolumeLabels(MetadataClient metadata) {
-        this.metadata = metadata;
-    }
+public record VolumeLabels(MetadataClient metadata) {
 
     /**
      * Sets some labels and removes others, atomically. A system label may be named only if it stays

@@ -25,13 +25,7 @@ import java.util.stream.Collectors;
  *   <li>Otherwise it is the deleted volume that had it, if there is only one.
  * </ol>
  */
-public final class VolumeLookup {
-
-    private final MetadataClient metadata;
-
-    public VolumeLookup(MetadataClient metadata) {
-        this.metadata = metadata;
-    }
+public record VolumeLookup(MetadataClient metadata) {
 
     /**
      * Returns the volume.

@@ -33,14 +33,7 @@ import java.util.function.Supplier;
 /**
  * The routes through which the command line reaches the metadata group after {@code ashlar login}.
  */
-final class RelayRoutes {
-    private final ApiSettings settings;
-    private final Supplier<RelayMessages.Peers> peers;
-
-    RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
-        this.settings = settings;
-        this.peers = peers;
-    }
+record RelayRoutes(ApiSettings settings, Supplier<RelayMessages.Peers> peers) {
 
     List<Route> routes() {
         return List.of(

@@ -32,20 +32,11 @@ import org.slf4j.LoggerFactory;
  * <p>The metadata group checks the role, the prefix and the quotas, but trusts the fields that the
  * public routes fill in themselves: times, request ids, keys, paths and reserved labels. This class
  * replaces or checks those. The steps of jobs are not listed, although the group accepts them.
+ *
+ * @param group submits on behalf of the call's token
  */
-final class RelayedCommands {
+record RelayedCommands(Call call, TokenClient group, ApiSettings settings) {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedCommands.class);
-
-    private final Call call;
-    private final TokenClient group;
-    private final ApiSettings settings;
-
-    /** {@code group} submits on behalf of the call's token. */
-    RelayedCommands(Call call, TokenClient group, ApiSettings settings) {
-        this.call = call;
-        this.group = group;
-        this.settings = settings;
-    }
 
     /** Submits a command of a token that may change volumes. */
     Answer submit(Command command) {

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  * Has the API revert, back up, verify and restore volumes through its public routes. Each method
  * waits for the job, and returns the report of the corresponding local action.
  */
-public final class ApiJobs {
+public record ApiJobs(RelayClient api, Observer observer, Consumer<String> warnings) {
     private record Job(
             String id,
             String state,
@@ -57,16 +57,6 @@ public final class ApiJobs {
         void running(String job, double progress);
 
         void ended();
-    }
-
-    private final RelayClient api;
-    private final Observer observer;
-    private final Consumer<String> warnings;
-
-    public ApiJobs(RelayClient api, Observer observer, Consumer<String> warnings) {
-        this.api = api;
-        this.observer = observer;
-        this.warnings = warnings;
     }
 
     public RevertReport revert(SnapshotName name) {

@@ -12,16 +12,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** Turns a command's exception into a one-line or JSON error message and an exit code. */
-public final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
+public record ErrorHandler(Session session)
+        implements IExecutionExceptionHandler, IParameterExceptionHandler {
 
     private static final Pattern JSON =
             Pattern.compile("(^| )(-o[ =]?|--output[ =])json( |$)", Pattern.CASE_INSENSITIVE);
-
-    private final Session session;
-
-    public ErrorHandler(Session session) {
-        this.session = session;
-    }
 
     @Override
     public int handleExecutionException(Exception e, CommandLine command, ParseResult parsed) {

@@ -31,7 +31,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /** The routes for servers, their devices and their maintenance mode. */
-public final class ServerRoutes {
+public record ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
 
     private static final String SERVER = "/v1/servers/{server}";
     private static final String DEVICE = SERVER + "/devices/{device}";
@@ -67,14 +67,6 @@ public final class ServerRoutes {
     record MaintenanceExit(
             @JsonPropertyDescription("Ends it at once, even if the server is down.")
                     Optional<Boolean> noWait) {}
-
-    private final JobRunner jobs;
-    private final Supplier<List<PeerState>> peers;
-
-    public ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
-        this.jobs = jobs;
-        this.peers = peers;
-    }
 
     public List<Route> routes() {
         return List.of(

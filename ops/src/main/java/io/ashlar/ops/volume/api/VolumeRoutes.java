@@ -56,7 +56,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The routes that list, create, change and delete volumes. */
-public final class VolumeRoutes {
+public record VolumeRoutes(ApiSettings settings, JobRunner jobs) {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeRoutes.class);
 
     private static final Parameter HEALTH =
@@ -130,14 +130,6 @@ public final class VolumeRoutes {
                             "The NBD URIs of the volume, best first, for use while it is not published.")
                     List<String> uris,
             List<VolumeReport.Mirror> mirrors) {}
-
-    private final ApiSettings settings;
-    private final JobRunner jobs;
-
-    public VolumeRoutes(ApiSettings settings, JobRunner jobs) {
-        this.settings = settings;
-        this.jobs = jobs;
-    }
 
     public List<Route> routes() {
         return List.of(

@@ -15,20 +15,12 @@ import java.nio.file.Path;
 import java.util.BitSet;
 
 /** Reads the data of an image file. Unless it is raw, qemu-img converts one part at a time. */
-final class ImageReader {
+record ImageReader(Tool qemuImg, DiskImage image) {
 
     /** The size of a part, and so the limit of the temporary file. */
     private static final long PART_BYTES = 64 << 20;
 
     private static final int PIECE_BYTES = 1 << 20;
-
-    private final Tool qemuImg;
-    private final DiskImage image;
-
-    ImageReader(Tool qemuImg, DiskImage image) {
-        this.qemuImg = qemuImg;
-        this.image = image;
-    }
 
     /** Writes all blocks that are not zeros. */
     void copyTo(SnapshotCopy.Target target) {
