@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -30,7 +31,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Moves a volume's mirrors to other devices, drains devices, and waits for either to finish. */
+/**
+ * Moves a volume's mirrors to other devices, drains and classifies devices, and waits for the
+ * moves.
+ */
 public record MirrorMoves(MetadataClient metadata) {
 
     /** The moves that one call has started: each mirror goes to one of the targets. */
@@ -163,12 +167,24 @@ public record MirrorMoves(MetadataClient metadata) {
         return Objects.requireNonNull(view.locations().get(mirror));
     }
 
+    /** Changes the class of a device. Mirrors that need its previous class then move elsewhere. */
+    public void setClass(ServerId server, String device, DeviceClass wanted) {
+        metadata.submit(
+                new Command.SetDeviceClass(
+                        server, device(server.name(), device), wanted, DeviceClass.Source.OPERATOR),
+                Answer.Done.class);
+    }
+
+    /** A directory means the online device, if a failed one has the same path. */
+    private DeviceId device(String server, String device) {
+        return DeviceNames.resolve(metadata.listServers(), server, Optional.of(device))
+                .getFirst()
+                .id();
+    }
+
     /** Starts or stops draining a device, which is named by its directory or id. */
     public DeviceId drain(String server, String device, boolean draining) {
-        DeviceId id =
-                DeviceNames.resolve(metadata.listServers(), server, Optional.of(device))
-                        .getFirst()
-                        .id();
+        DeviceId id = device(server, device);
         metadata.submit(
                 new Command.DrainDevice(new ServerId(server), id, draining), Answer.Done.class);
         return id;

@@ -51,6 +51,34 @@ public record VolumeLookup(MetadataClient metadata) {
     }
 
     /**
+     * Reads a volume by its current name. With {@code retained}, or by {@code NAME~ID}, it also
+     * finds a deleted volume.
+     *
+     * @throws StorageException {@code NOT_FOUND}; for a former name, the message names its volume
+     */
+    public VolumeView named(String name, boolean retained) {
+        if (retained || VolumeReference.parse(name).isPresent()) {
+            Optional<VolumeView> found = find(name);
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
+        VolumeView view =
+                metadata.ask(
+                                new Query.ShowVolume(name, retained, /* former= */ true),
+                                Answer.Volume.class)
+                        .view();
+        String now = view.volume().name();
+        if (!now.equals(name)) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "volume '%s' was renamed to '%s', which reserves the old name for NBD clients; 'ashlar volume rename %s %s --force' frees it"
+                            .formatted(name, now, now, now));
+        }
+        return view;
+    }
+
+    /**
      * Lists the volume with this id and its health, if it exists and is among the selected ones.
      */
     public Answer.Volumes withId(VolumeId id, VolumeSelection among) {

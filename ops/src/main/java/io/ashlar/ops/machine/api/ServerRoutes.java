@@ -19,7 +19,7 @@ import io.ashlar.ops.api.route.Call;
 import io.ashlar.ops.api.route.Parameter;
 import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.cluster.Arguments;
-import io.ashlar.ops.machine.DeviceClassChange;
+import io.ashlar.ops.machine.MirrorMoves;
 import io.ashlar.ops.machine.ServerMaintenance;
 import io.ashlar.ops.machine.ServerRetirement;
 import io.ashlar.ops.machine.ServersReport;
@@ -172,8 +172,8 @@ public record ServerRoutes(JobRunner jobs, Supplier<List<PeerState>> peers) {
     }
 
     private static Server setClass(Call call, NewDeviceClass wanted) {
-        new DeviceClassChange(call.cluster())
-                .run(
+        new MirrorMoves(call.cluster())
+                .setClass(
                         server(call),
                         call.path("device"),
                         Arguments.checked(() -> new DeviceClass(wanted.deviceClass)));

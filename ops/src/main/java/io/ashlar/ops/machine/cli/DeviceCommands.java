@@ -26,7 +26,6 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.daemon.DefaultCapacity;
 import io.ashlar.ops.machine.DeviceCapacityReport;
-import io.ashlar.ops.machine.DeviceClassChange;
 import io.ashlar.ops.machine.DeviceExportReport;
 import io.ashlar.ops.machine.DeviceNames;
 import io.ashlar.ops.machine.MirrorMoves;
@@ -90,7 +89,7 @@ public record DeviceCommands(Session session) {
             @Parameters(paramLabel = "SERVER") String server,
             @Parameters(paramLabel = "DEVICE") String device,
             @Parameters(paramLabel = "CLASS") DeviceClass deviceClass) {
-        new DeviceClassChange(session).run(new ServerId(server), device, deviceClass);
+        new MirrorMoves(session).setClass(new ServerId(server), device, deviceClass);
         session.print(new DoneReport("classified", device));
     }
 

@@ -44,7 +44,6 @@ import io.ashlar.ops.volume.VolumeGrowth;
 import io.ashlar.ops.volume.VolumeHandover;
 import io.ashlar.ops.volume.VolumeLabels;
 import io.ashlar.ops.volume.VolumeLookup;
-import io.ashlar.ops.volume.VolumeRename;
 import io.ashlar.ops.volume.VolumeReport;
 import io.ashlar.ops.volume.VolumeSettingsChange;
 import java.util.Arrays;
@@ -360,9 +359,10 @@ public record VolumeRoutes(ApiSettings settings, JobRunner jobs) {
     }
 
     private static Volume rename(Call call, NewName wanted) {
-        return Volume.of(
-                new VolumeRename(call.cluster())
-                        .run(call.volume(), call.volume(wanted.name), wanted.force.orElse(false)));
+        Command rename =
+                new Command.RenameVolume(
+                        call.volume(), call.volume(wanted.name), wanted.force.orElse(false));
+        return Volume.of(call.cluster().submit(rename, Answer.Volume.class).view());
     }
 
     private static HandoverReport handOver(Call call, NewCoordinator wanted) {

@@ -9,6 +9,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DeleteVolume;
+import io.ashlar.metadata.api.Command.RenameVolume;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
@@ -60,7 +61,6 @@ import io.ashlar.ops.volume.VolumeLabels;
 import io.ashlar.ops.volume.VolumeLookup;
 import io.ashlar.ops.volume.VolumeOverride;
 import io.ashlar.ops.volume.VolumePublication;
-import io.ashlar.ops.volume.VolumeRename;
 import io.ashlar.ops.volume.VolumeReport;
 import io.ashlar.ops.volume.VolumeRewrite;
 import io.ashlar.ops.volume.VolumeSettingsChange;
@@ -288,7 +288,7 @@ public record VolumeCommands(Session session) {
                     boolean deleted) {
 
         session.print(
-                VolumeDetailsReport.ask(session, new VolumeRename(session).show(name, deleted)));
+                VolumeDetailsReport.ask(session, new VolumeLookup(session).named(name, deleted)));
     }
 
     @Command(
@@ -367,11 +367,15 @@ public record VolumeCommands(Session session) {
                     boolean force) {
 
         // Read first, so that a failure of this query is not taken for a failed rename.
-        VolumeRename rename = new VolumeRename(condition.on(session, name));
-        VolumeRow before = rename.show(name, false).volume();
+        VolumeRow before = new VolumeLookup(session).named(name, false).volume();
         Answer.Jobs backups =
                 session.ask(new Query.ListJobs(List.of(before.id())), Answer.Jobs.class);
-        session.print(RenameReport.of(before, backups, rename.run(name, newName, force).volume()));
+        VolumeView renamed =
+                condition
+                        .on(session, name)
+                        .submit(new RenameVolume(name, newName, force), Answer.Volume.class)
+                        .view();
+        session.print(RenameReport.of(before, backups, renamed.volume()));
     }
 
     @Command(
