@@ -42,7 +42,7 @@ public record DrillReport(
     }
 
     /** Reads the drills of these schedules, given the names of their volumes. */
-    static List<DrillReport> read(
+    public static List<DrillReport> read(
             MetadataClient metadata, Map<VolumeId, String> names, List<JobRow> jobs, long now) {
         Map<Long, DrillRow> rows = new HashMap<>();
         jobs.stream()
@@ -61,7 +61,7 @@ public record DrillReport(
     }
 
     /** Returns the table that follows another report; empty if there are no drills. */
-    static String table(List<DrillReport> drills) {
+    public static String table(List<DrillReport> drills) {
         TextTable table = new TextTable("RESTORE DRILLS", "STORE", "EVERY", "LAST GOOD", "STATE");
         for (DrillReport drill : drills) {
             table.row(

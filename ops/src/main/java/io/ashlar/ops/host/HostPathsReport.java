@@ -1,16 +1,13 @@
 package io.ashlar.ops.host;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.PathCondition;
-import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
 import io.ashlar.ops.volume.NvmeReport;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** The paths that an NVMe host has to a volume or snapshot, for the command line and the API. */
 public record HostPathsReport(
@@ -50,18 +47,6 @@ public record HostPathsReport(
         }
     }
 
-    /** A report on a volume, with the paths of its hosts as one more field. */
-    public record Appended(@JsonUnwrapped Report report, List<HostPathsReport> hostPaths)
-            implements Report {
-        @Override
-        public String text() {
-            return report.text()
-                    + hostPaths.stream()
-                            .map(host -> "\n\n" + host.text())
-                            .collect(Collectors.joining());
-        }
-    }
-
     /**
      * Describes the paths of a publication.
      *
@@ -85,7 +70,7 @@ public record HostPathsReport(
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    private String text() {
+    public String text() {
         TextTable table = new TextTable("SERVER", "ADDRESS", "LISTED", "PATH", "AUTHENTICATION");
         for (NvmePath path : paths) {
             table.row(

@@ -2,6 +2,7 @@ package io.ashlar.ops.machine;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.TextTable;
 import java.util.List;
 
 /**
@@ -22,6 +23,8 @@ import java.util.List;
  * @param originUnverified whether inherited blocks may be out of date. The device does not record
  *     which write was the last one in the parent snapshot, so the blocks may come from an earlier,
  *     failed attempt to take that snapshot.
+ * @param notCopied the ranges that a move, repair or resync had yet to copy to the exported
+ *     mirrors; the image has zeros or outdated data there
  */
 public record ExportReport(
         String image,
@@ -32,8 +35,12 @@ public record ExportReport(
         List<VerifyReport.Bad> badBlocks,
         List<MissingOrigin> missingOrigins,
         boolean originUnknown,
-        boolean originUnverified)
+        boolean originUnverified,
+        List<Range> notCopied)
         implements Report {
+
+    /** A range of the image in bytes, and the mirror that lacks it. */
+    public record Range(long mirror, long offset, long length) {}
 
     /**
      * A parent snapshot that is needed but was not found.
@@ -50,6 +57,7 @@ public record ExportReport(
         return missingExtents.isEmpty()
                 && badBlocks.isEmpty()
                 && missingOrigins.isEmpty()
+                && notCopied.isEmpty()
                 && !behind
                 && !originUnknown
                 && !originUnverified;
@@ -58,6 +66,15 @@ public record ExportReport(
     @Override
     public String text() {
         StringBuilder text = new StringBuilder();
+        if (!notCopied.isEmpty()) {
+            TextTable table = new TextTable("MIRROR", "OFFSET", "LENGTH");
+            notCopied.forEach(range -> table.row(range.mirror, range.offset, range.length));
+            text.append(
+                    "%s had not been copied to this device yet, and are zeros or outdated in the image: export the volume from a device that was in sync\n%s\n"
+                            .formatted(
+                                    new ByteSize(notCopied.stream().mapToLong(Range::length).sum()),
+                                    table));
+        }
         badBlocks.forEach(bad -> text.append(VerifyReport.line(bad)).append(", left out\n"));
         if (!missingExtents.isEmpty()) {
             text.append(

@@ -26,8 +26,8 @@ import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Wait;
 import io.ashlar.ops.daemon.DefaultCapacity;
 import io.ashlar.ops.machine.DeviceCapacityReport;
-import io.ashlar.ops.machine.DeviceExportReport;
 import io.ashlar.ops.machine.DeviceNames;
+import io.ashlar.ops.machine.ExportReport;
 import io.ashlar.ops.machine.MirrorMoves;
 import io.ashlar.ops.machine.VerifyReport;
 import io.ashlar.ops.report.DoneReport;
@@ -341,7 +341,7 @@ public record DeviceCommands(Session session) {
                 origins.forEach(origin -> devices.add(DeviceInspector.open(origin)));
             }
             MirrorExport export = new MirrorExport(devices, image, add, noClones, keys);
-            DeviceExportReport report =
+            ExportReport report =
                     volume.isPresent() && mirror.isEmpty()
                             ? export.volume(volume.get(), extentSize)
                             : export.mirror(

@@ -4,12 +4,14 @@ import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.HostPaths;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.backup.DrillsReport;
+import io.ashlar.ops.backup.DrillReport;
 import io.ashlar.ops.cluster.VolumeSpaceReport;
 import io.ashlar.ops.host.HostPathsReport;
 import io.ashlar.ops.report.ClientReport;
@@ -17,6 +19,7 @@ import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
 import io.ashlar.ops.volume.Conditions;
 import io.ashlar.ops.volume.HostPublicationReport;
+import io.ashlar.ops.volume.LastBackup;
 import io.ashlar.ops.volume.VolumeReport;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +31,14 @@ import java.util.stream.Collectors;
  * The output of {@code ashlar volume show}.
  *
  * @param volume its fields are fields of this report's JSON
+ * @param drills the restore drills of its backup schedules, which name only this volume
  * @param settings the settings that are not in the volume's row
  * @param recoverable whether it is deleted, and can be undeleted
  */
 public record VolumeDetailsReport(
-        @JsonUnwrapped Report volume,
+        @JsonUnwrapped VolumeReport volume,
+        List<HostPathsReport> hostPaths,
+        List<DrillReport> drills,
         List<Required> authRequired,
         Optional<VolumeSpaceReport> space,
         Optional<List<ClientReport>> clients,
@@ -48,14 +54,12 @@ public record VolumeDetailsReport(
         VolumeId id = view.volume().id();
         VolumeReport volume = VolumeReport.ask(metadata, view);
         List<HostPaths> paths = Conditions.ofHosts(metadata, view);
-        Report withPaths =
-                new HostPathsReport.Appended(
-                        volume,
-                        volume.nvme().stream()
-                                .map(host -> HostPathsReport.of(host, paths))
-                                .toList());
+        Answer.Jobs jobs = metadata.ask(new Query.ListJobs(List.of(id)), Answer.Jobs.class);
         return new VolumeDetailsReport(
-                DrillsReport.ofVolume(metadata, view.volume(), withPaths),
+                volume,
+                volume.nvme().stream().map(host -> HostPathsReport.of(host, paths)).toList(),
+                DrillReport.read(
+                        metadata, Map.of(id, volume.name()), jobs.jobs(), LastBackup.now(jobs)),
                 volume.nvme().stream()
                         .filter(host -> HostPublicationReport.of(host, view).requireAuth())
                         .map(host -> new Required(host.name(), host.host()))
@@ -76,6 +80,10 @@ public record VolumeDetailsReport(
     @Override
     public String text() {
         StringJoiner text = new StringJoiner("\n\n").add(volume.text());
+        hostPaths.forEach(host -> text.add(host.text()));
+        if (!drills.isEmpty()) {
+            text.add(DrillReport.table(drills).stripLeading());
+        }
         if (!authRequired.isEmpty()) {
             text.add(
                     authRequired.stream()

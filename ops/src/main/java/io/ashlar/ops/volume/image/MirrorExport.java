@@ -21,9 +21,8 @@ import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.DeviceReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.cli.session.BackgroundCommand;
-import io.ashlar.ops.machine.DeviceExportReport;
-import io.ashlar.ops.machine.DeviceExportReport.Range;
 import io.ashlar.ops.machine.ExportReport;
+import io.ashlar.ops.machine.ExportReport.Range;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -79,7 +78,7 @@ public final class MirrorExport {
     }
 
     /** Exports one mirror to an image of its extent's size. */
-    public DeviceExportReport mirror(long id, Optional<ByteSize> extentSize) {
+    public ExportReport mirror(long id, Optional<ByteSize> extentSize) {
         StoredMirror mirror =
                 mirrors.stream()
                         .filter(m -> m.id().value() == id)
@@ -98,7 +97,7 @@ public final class MirrorExport {
     /**
      * Exports a volume's mirrors to an image of the volume's size, with holes for missing extents.
      */
-    public DeviceExportReport volume(String name, Optional<ByteSize> extentSize) {
+    public ExportReport volume(String name, Optional<ByteSize> extentSize) {
         List<StoredMirror> here =
                 mirrors.stream().filter(m -> m.label().volumeName().equals(name)).toList();
         if (here.isEmpty()) {
@@ -225,7 +224,7 @@ public final class MirrorExport {
         }
     }
 
-    private DeviceExportReport write(
+    private ExportReport write(
             List<Part> parts, long bytes, List<Integer> missing, boolean behind) {
         List<BadBlock> bad = new ArrayList<>();
         List<BlockCipher> ciphers = parts.stream().map(part -> part.cipher(keys)).toList();
@@ -240,19 +239,17 @@ public final class MirrorExport {
                     "image %s exists: name another file, or --add to put these extents into it"
                             .formatted(image));
         }
-        ExportReport export =
-                new ExportReport(
-                        image.toString(),
-                        bytes,
-                        parts.stream().map(part -> part.mirror.id().value()).toList(),
-                        missing,
-                        behind || inherited.behind() || inspector.lostWrites(),
-                        DeviceReports.of(bad),
-                        inherited.missing(),
-                        inherited.unknown() && !noClones,
-                        inherited.unverified());
-        return new DeviceExportReport(
-                export, parts.stream().flatMap(part -> part.notCopied(bytes).stream()).toList());
+        return new ExportReport(
+                image.toString(),
+                bytes,
+                parts.stream().map(part -> part.mirror.id().value()).toList(),
+                missing,
+                behind || inherited.behind() || inspector.lostWrites(),
+                DeviceReports.of(bad),
+                inherited.missing(),
+                inherited.unknown() && !noClones,
+                inherited.unverified(),
+                parts.stream().flatMap(part -> part.notCopied(bytes).stream()).toList());
     }
 
     private List<BadBlock> copy(

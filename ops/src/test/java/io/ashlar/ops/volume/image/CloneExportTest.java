@@ -31,7 +31,6 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.LogStore;
-import io.ashlar.ops.machine.DeviceExportReport;
 import io.ashlar.ops.machine.ExportReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,19 +145,13 @@ final class CloneExportTest {
         return export(export -> export.volume(volume, Optional.empty()), devices);
     }
 
-    private ExportReport export(
-            Function<MirrorExport, DeviceExportReport> what, String... devices) {
+    private ExportReport export(Function<MirrorExport, ExportReport> what, String... devices) {
         List<DeviceInspector> open =
                 Stream.of(devices).map(directory::resolve).map(DeviceInspector::open).toList();
         try {
             return what.apply(
-                            new MirrorExport(
-                                    open,
-                                    directory.resolve("image"),
-                                    add,
-                                    noClones,
-                                    MasterKeys.NONE))
-                    .export();
+                    new MirrorExport(
+                            open, directory.resolve("image"), add, noClones, MasterKeys.NONE));
         } finally {
             open.forEach(DeviceInspector::close);
         }
@@ -319,7 +312,7 @@ final class CloneExportTest {
 
     @Test
     void anInterruptedExportLeavesNoImage() {
-        Function<MirrorExport, DeviceExportReport> interrupted =
+        Function<MirrorExport, ExportReport> interrupted =
                 export -> {
                     Thread.currentThread().interrupt();
                     try {
