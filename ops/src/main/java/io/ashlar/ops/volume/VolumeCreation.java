@@ -30,10 +30,6 @@ public final class VolumeCreation {
     private final Map<String, String> labels;
     private Optional<NewSource> source = Optional.empty();
 
-    public VolumeCreation(MetadataClient metadata) {
-        this(metadata, VolumeSettings.NONE, Map.of());
-    }
-
     /**
      * Gives these settings and labels to the volumes that it creates. The settings override a
      * call's policy.

@@ -20,23 +20,7 @@ import java.util.Set;
  * Changes any number of a volume's settings, or none. It waits until the coordinator applies a new
  * policy.
  */
-public final class VolumeSettingsChange {
-
-    private final MetadataClient metadata;
-    private final MetadataClient conditional;
-    private final String volume;
-
-    public VolumeSettingsChange(MetadataClient metadata, String volume) {
-        this(metadata, metadata, volume);
-    }
-
-    /** Sends the first change through {@code conditional}, which may add a precondition. */
-    public VolumeSettingsChange(
-            MetadataClient metadata, MetadataClient conditional, String volume) {
-        this.metadata = metadata;
-        this.conditional = conditional;
-        this.volume = volume;
-    }
+public record VolumeSettingsChange(MetadataClient metadata, String volume) {
 
     public VolumeView run(VolumeSettings wanted) {
         boolean singleCopy = wanted.get(VolumeSetting.MIN_COPIES).equals(1);
@@ -47,7 +31,7 @@ public final class VolumeSettingsChange {
         if (wanted.has(VolumeSetting.MIRRORS) && metadata.mayIgnoreSettings()) {
             checkLeaderCanDefer(metadata.volume(volume), wanted);
         }
-        VolumeView changed = change(wanted);
+        VolumeView changed = metadata.submit(command(wanted), Answer.Volume.class).view();
         // The client of an API token cannot ask for the level, and the leader may have changed.
         if (singleCopy && changed.volume().policy().minCopies() > 1) {
             throw singleCopyIgnored();
@@ -73,23 +57,15 @@ public final class VolumeSettingsChange {
         }
     }
 
-    private VolumeView change(VolumeSettings wanted) {
+    private Command command(VolumeSettings wanted) {
         if (wanted.equals(wanted.in(Storage.POLICY))) {
-            return configure(metadata.volume(volume).volume(), wanted);
+            VolumeRow row = metadata.volume(volume).volume();
+            return new Command.ConfigureVolume(
+                    row.id(), row.policy(), wanted.applyTo(row.policy()));
         }
-        if (wanted.equals(wanted.in(Storage.LABEL))) {
-            return submit(conditional, new Command.SetLabels(volume, wanted.toLabels(), Set.of()));
-        }
-        return submit(conditional, new Command.ChangeSettings(volume, wanted.toText()));
-    }
-
-    private VolumeView configure(VolumeRow row, VolumeSettings wanted) {
-        VolumePolicy next = wanted.applyTo(row.policy());
-        return submit(conditional, new Command.ConfigureVolume(row.id(), row.policy(), next));
-    }
-
-    private static VolumeView submit(MetadataClient client, Command command) {
-        return client.submit(command, Answer.Volume.class).view();
+        return wanted.equals(wanted.in(Storage.LABEL))
+                ? new Command.SetLabels(volume, wanted.toLabels(), Set.of())
+                : new Command.ChangeSettings(volume, wanted.toText());
     }
 
     /** A leader of release 0.3.0 would ignore the setting. */

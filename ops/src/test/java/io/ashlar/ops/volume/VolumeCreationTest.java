@@ -17,6 +17,7 @@ import io.ashlar.ops.testing.FaultyClient;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class VolumeCreationTest {
@@ -37,7 +38,8 @@ class VolumeCreationTest {
     @Test
     void anOlderLeaderIsNotAskedToStoreASingleCopy() {
         List<Class<?>> requests = new ArrayList<>();
-        VolumeCreation creation = new VolumeCreation(oldGroup(requests));
+        VolumeCreation creation =
+                new VolumeCreation(oldGroup(requests), VolumeSettings.NONE, Map.of());
 
         assertFails(ErrorCode.WRONG_VERSION, () -> creation.create("db", 1 << 20, 0, SINGLE_COPY));
         assertFails(
@@ -68,7 +70,9 @@ class VolumeCreationTest {
         List<Class<?>> requests = new ArrayList<>();
         FaultyClient group = oldGroup(requests);
 
-        var _ = new VolumeCreation(group).create("db", 1 << 20, 0, PLAIN);
+        var _ =
+                new VolumeCreation(group, VolumeSettings.NONE, Map.of())
+                        .create("db", 1 << 20, 0, PLAIN);
 
         assertEquals(List.of(Command.CreateVolume.class), requests);
     }

@@ -8,8 +8,6 @@ import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -48,7 +46,7 @@ public final class Terminal {
      * command its own process group; a shell that runs a script does not, even on a terminal. A
      * session leader was started by a program such as {@code ssh -t} or expect.
      */
-    public static boolean isInteractive() {
+    private static boolean isInteractive() {
         return isTerminal() && leadsProcessGroup(Path.of("/proc/self/stat"));
     }
 
@@ -66,20 +64,16 @@ public final class Terminal {
     }
 
     /**
-     * Asks for confirmation of an irreversible operation.
+     * Asks for confirmation of an irreversible operation, if a user typed the command.
      *
      * @throws StorageException {@code INVALID} unless the user confirms
      */
-    public static void confirm(String question) {
-        String answer =
-                Optional.ofNullable(System.console()).map(c -> read(c, question)).orElse("");
-        if (!List.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
+    public static void confirm(Session session, String question) {
+        if (session.format() == OutputFormat.TEXT
+                && isInteractive()
+                && !Confirmation.onTerminal().confirm(question)) {
             throw new StorageException(ErrorCode.INVALID, "cancelled; nothing was done");
         }
-    }
-
-    private static String read(Console console, String question) {
-        return Optional.ofNullable(console.readLine("%s [y/N] ", question)).orElse("");
     }
 
     /**

@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.ops.cli.session.OnOff;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cluster.Arguments;
 import io.ashlar.ops.health.SettingsReport;
 import io.ashlar.ops.health.StatusReport;
 import io.ashlar.ops.machine.BalanceSummary;
@@ -103,13 +104,10 @@ public final class SettingsCommand implements Runnable {
     }
 
     private ClusterSettings changed(ClusterSettings now) {
-        try {
-            return new ClusterSettings(
-                    copyBudget.map(ByteSize::bytes).orElse(now.copyBytesPerSecond()),
-                    repairAfter.orElse(now.repairAfter()));
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
-        }
+        return Arguments.checked(() ->
+                new ClusterSettings(
+                        copyBudget.map(ByteSize::bytes).orElse(now.copyBytesPerSecond()),
+                        repairAfter.orElse(now.repairAfter())));
     }
 
     private DeletionSettings changed(DeletionSettings now) {

@@ -73,7 +73,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,8 +129,12 @@ public record VolumeCommands(Session session) {
         printNew(created, List.of());
     }
 
-    private void printNew(VolumeView view, List<String> omissions) {
+    private void print(VolumeView view) {
         session.print(VolumeReport.of(view, NbdUris.ask(session)));
+    }
+
+    private void printNew(VolumeView view, List<String> omissions) {
+        print(view);
         omissions.forEach(session.warnings());
         InitialCopies.warning(view).ifPresent(session.warnings());
     }
@@ -233,25 +236,21 @@ public record VolumeCommands(Session session) {
             throw new StorageException(ErrorCode.INVALID, "--limit must be at least 1");
         }
         VolumeSelection wanted = new VolumeSelection(prefix, state, after, limit.orElse(0));
-        Function<MetadataClient, VolumePages> pages =
-                metadata ->
-                        id.isPresent()
-                                ? new VolumePages(_ ->
-                                        new VolumeLookup(metadata)
-                                                .withId(new VolumeId(id.get()), wanted))
-                                : new VolumeLabels(metadata).having(labels);
+        VolumePages pages =
+                id.isPresent()
+                        ? new VolumePages(_ ->
+                                new VolumeLookup(session).withId(new VolumeId(id.get()), wanted))
+                        : new VolumeLabels(session).having(labels);
         if (session.format() == OutputFormat.JSON) {
-            streamJson(session, pages.apply(session), wanted);
+            streamJson(pages, wanted);
         } else if (watch) {
-            session.print(
-                    watch,
-                    () -> VolumesReport.ask(session, pages.apply(session).all(true, wanted)));
+            session.print(watch, () -> VolumesReport.ask(session, pages.all(true, wanted)));
         } else {
-            stream(session, pages.apply(session), wanted);
+            stream(pages, wanted);
         }
     }
 
-    private boolean streamJson(MetadataClient metadata, VolumePages pages, VolumeSelection wanted) {
+    private boolean streamJson(VolumePages pages, VolumeSelection wanted) {
         JsonPages json = new JsonPages("volumes");
         String next =
                 pages.each(
@@ -259,18 +258,18 @@ public record VolumeCommands(Session session) {
                         wanted,
                         page ->
                                 session.showPart(
-                                        json.page(VolumesReport.ask(metadata, page).volumes())));
+                                        json.page(VolumesReport.ask(session, page).volumes())));
         return session.show(json.end(Optional.of(next).filter(name -> !name.isEmpty())));
     }
 
     /** Prints each page of volumes as it arrives. */
-    private String stream(MetadataClient metadata, VolumePages pages, VolumeSelection wanted) {
+    private String stream(VolumePages pages, VolumeSelection wanted) {
         VolumesReport.Listing listing = new VolumesReport.Listing();
         return pages.each(
                 true,
                 wanted,
                 page -> {
-                    String lines = listing.text(VolumesReport.ask(metadata, page));
+                    String lines = listing.text(VolumesReport.ask(session, page));
                     return lines.isEmpty() || session.show(lines);
                 });
     }
@@ -315,11 +314,7 @@ public record VolumeCommands(Session session) {
                     ByteSize size,
             @Option(names = "--reconnect", description = "Runs 'volume reconnect' afterwards.")
                     boolean reconnect) {
-        session.print(
-                VolumeReport.of(
-                        new VolumeGrowth(condition.on(session, name), name)
-                                .run(size.bytes(), reconnect),
-                        NbdUris.ask(session)));
+        print(new VolumeGrowth(condition.on(session, name), name).run(size.bytes(), reconnect));
     }
 
     @LongRunning(until = "the mirrors follow the settings and are in sync", waits = false)
@@ -334,20 +329,13 @@ public record VolumeCommands(Session session) {
             @Mixin IfMatchOption condition,
             @Parameters(paramLabel = "NAME") String name,
             @Mixin SettingOptions settings) {
-        session.print(
-                afterPlacement(
-                        session,
-                        new VolumeSettingsChange(session, condition.on(session, name), name)
-                                .run(settings.given())));
-    }
-
-    private VolumeReport afterPlacement(MetadataClient metadata, VolumeView changed) {
+        VolumeView changed =
+                new VolumeSettingsChange(condition.on(session, name), name).run(settings.given());
         Wait wait = session.newWait();
-        return VolumeReport.of(
+        print(
                 wait.enabled()
                         ? new MirrorMoves(session).awaitPolicy(changed.volume().name(), wait)
-                        : changed,
-                NbdUris.ask(metadata));
+                        : changed);
     }
 
     @Command(
@@ -700,8 +688,9 @@ public record VolumeCommands(Session session) {
                                     "Does not ask for confirmation. The prompt appears only in an "
                                             + "interactive shell, never in a script.")
                     boolean yes) {
-        if (!yes && session.format() == OutputFormat.TEXT && Terminal.isInteractive()) {
+        if (!yes) {
             Terminal.confirm(
+                    session,
                     "Delete volume '"
                             + name
                             + (keepSnapshots ? "', except its snapshots?" : "' and all its data?"));
@@ -790,11 +779,9 @@ public record VolumeCommands(Session session) {
         RecoverableVolumes deleted = new RecoverableVolumes(session);
         List<RecoverableVolume> found =
                 name.map(one -> List.of(deleted.get(one))).orElseGet(() -> deleted.list(""));
-        if (!yes
-                && !found.isEmpty()
-                && session.format() == OutputFormat.TEXT
-                && Terminal.isInteractive()) {
+        if (!yes && !found.isEmpty()) {
             Terminal.confirm(
+                    session,
                     "Permanently remove the data of %s?"
                             .formatted(
                                     found.size() == 1
