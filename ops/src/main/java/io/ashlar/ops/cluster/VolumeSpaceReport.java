@@ -1,9 +1,7 @@
 package io.ashlar.ops.cluster;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeUsage;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
@@ -16,10 +14,7 @@ public record VolumeSpaceReport(
 
     /** Asks the leader for the space of a volume, if it exists. */
     public static Optional<VolumeSpaceReport> ask(MetadataClient metadata, VolumeId volume) {
-        return metadata
-                .ask(new Query.ShowVolumeUsage(List.of(volume)), Answer.VolumeUsages.class)
-                .volumes()
-                .stream()
+        return SpaceQueries.volumes(metadata, List.of(volume)).stream()
                 .findFirst()
                 .map(VolumeSpaceReport::of);
     }

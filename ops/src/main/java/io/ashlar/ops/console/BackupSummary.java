@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.ops.backup.ScheduledBackupsReport;
+import io.ashlar.ops.volume.LastBackup;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ record BackupSummary(
 
     static Scanned read(MetadataClient metadata) {
         Answer.Jobs all = metadata.ask(new Query.ListJobs(List.of()), Answer.Jobs.class);
-        long now = all.nowMillis() == 0 ? System.currentTimeMillis() : all.nowMillis();
+        long now = LastBackup.now(all);
         Predicate<JobRow> fails = job -> job.overdue(now) || !job.state().failure().isEmpty();
         List<JobRow> shown =
                 all.jobs().stream()

@@ -22,11 +22,6 @@ final class RecentQueries<K, T> {
         return query(key).get();
     }
 
-    /** Discards all results. */
-    synchronized void clear() {
-        queries.clear();
-    }
-
     private synchronized CachedQuery<T> query(K key) {
         CachedQuery<T> query =
                 Optional.ofNullable(queries.remove(key)).orElseGet(() -> create.apply(key));

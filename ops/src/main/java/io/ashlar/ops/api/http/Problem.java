@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.StoreRefusal;
+import io.ashlar.common.value.Copy;
 import io.ashlar.ops.json.Json;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -43,13 +44,7 @@ public record Problem(
     /** Describes a path that no route has. A caller must not take it for a deleted resource. */
     public static Problem unknownRoute() {
         Problem plain = of(ErrorCode.NOT_FOUND, "there is no such route; /openapi.json lists them");
-        return new Problem(
-                plain.type + ":route",
-                plain.title,
-                plain.status,
-                plain.detail,
-                plain.code,
-                plain.number);
+        return Copy.of(Problem.class, plain).with(Problem::type, plain.type + ":route").build();
     }
 
     /**

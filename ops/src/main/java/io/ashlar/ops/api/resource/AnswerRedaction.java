@@ -131,26 +131,17 @@ final class AnswerRedaction {
     }
 
     private static JobState state(JobState state, UnaryOperator<String> text) {
-        return new JobState(
-                state.epoch(),
-                state.runner(),
-                hidden(state.runnerName()),
-                state.requested(),
-                state.createdMillis(),
-                state.startedMillis(),
-                state.succeededMillis(),
-                state.failures(),
-                text.apply(state.failure()));
+        return Copy.of(JobState.class, state)
+                .with(JobState::runnerName, hidden(state.runnerName()))
+                .with(JobState::failure, text.apply(state.failure()))
+                .build();
     }
 
     private DrillRow drill(DrillRow row) {
-        return new DrillRow(
-                row.job(),
-                row.every(),
-                state(row.state(), AnswerRedaction::hidden),
-                row.endedMillis(),
-                hidden(row.damage()),
-                row.volume());
+        return Copy.of(DrillRow.class, row)
+                .with(DrillRow::state, state(row.state(), AnswerRedaction::hidden))
+                .with(DrillRow::damage, hidden(row.damage()))
+                .build();
     }
 
     private RunnerRow runner(RunnerRow row) {
@@ -177,12 +168,8 @@ final class AnswerRedaction {
 
     private SelectorStatus selector(SelectorStatus status) {
         SelectorRow row = status.row();
-        return new SelectorStatus(
-                new SelectorRow(row.id(), row.labels(), row.settings().withBackup(this::task)),
-                status.scheduled(),
-                status.own(),
-                status.waiting(),
-                status.blocked(),
-                status.failing());
+        SelectorRow shown =
+                new SelectorRow(row.id(), row.labels(), row.settings().withBackup(this::task));
+        return Copy.of(SelectorStatus.class, status).with(SelectorStatus::row, shown).build();
     }
 }

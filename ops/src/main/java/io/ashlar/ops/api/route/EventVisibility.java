@@ -1,5 +1,6 @@
 package io.ashlar.ops.api.route;
 
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.TokenRow;
 import java.util.Optional;
@@ -52,14 +53,6 @@ public final class EventVisibility {
     }
 
     private static NewsRow withText(NewsRow row, String text) {
-        return new NewsRow(
-                row.number(),
-                row.atMillis(),
-                row.kind(),
-                row.volume(),
-                row.server(),
-                row.other(),
-                row.count(),
-                text);
+        return Copy.of(NewsRow.class, row).with(NewsRow::text, text).build();
     }
 }

@@ -82,7 +82,11 @@ public final class Route {
 
         /** Answers a request without a body. */
         public <R extends Record> Route answers(int status, Class<R> type, Function<Call, R> work) {
-            result = Optional.of(Shape.of(type));
+            return answers(status, Shape.of(type), work);
+        }
+
+        private Route answers(int status, Shape shape, Function<Call, ?> work) {
+            result = Optional.of(shape);
             return new Route(
                     this,
                     status,
@@ -93,45 +97,37 @@ public final class Route {
         /** Answers a request with a body. */
         public <B extends Record, R extends Record> Route answers(
                 int status, Class<B> input, Class<R> type, BiFunction<Call, B, R> work) {
-            Shape shape = Shape.of(input);
-            body = Optional.of(shape);
             result = Optional.of(Shape.of(type));
-            return new Route(
-                    this,
-                    status,
-                    (request, calls, out) -> {
-                        B parsed = Bodies.read(request, shape, input);
-                        out.send(
-                                response(request, status, work.apply(calls.apply(parsed), parsed)));
-                    });
+            return reading(
+                    status, input, work, (request, value) -> response(request, status, value));
         }
 
         /** Answers a request that has a body with bytes. */
         public <B extends Record> Route sendsBytes(
                 Class<B> input, BiFunction<Call, B, byte[]> work) {
+            binary = true;
+            return reading(200, input, work, (_, bytes) -> Response.of(200, BINARY_TYPE, bytes));
+        }
+
+        private <B, R> Route reading(
+                int status,
+                Class<B> input,
+                BiFunction<Call, B, R> work,
+                BiFunction<Request, R, Response> encode) {
             Shape shape = Shape.of(input);
             body = Optional.of(shape);
-            binary = true;
             return new Route(
                     this,
-                    200,
+                    status,
                     (request, calls, out) -> {
                         B parsed = Bodies.read(request, shape, input);
-                        out.send(
-                                Response.of(
-                                        200, BINARY_TYPE, work.apply(calls.apply(parsed), parsed)));
+                        out.send(encode.apply(request, work.apply(calls.apply(parsed), parsed)));
                     });
         }
 
         /** Answers with one page of a list. */
         public <R extends Record> Route lists(Class<R> item, Function<Call, Page<R>> work) {
-            result = Optional.of(Shape.pageOf(item));
-            with(Paging.CURSOR, Paging.LIMIT);
-            return new Route(
-                    this,
-                    200,
-                    (request, calls, out) ->
-                            out.send(response(request, 200, work.apply(calls.apply("")))));
+            return with(Paging.CURSOR, Paging.LIMIT).answers(200, Shape.pageOf(item), work);
         }
 
         /** Makes a change, and answers with status 204. */
@@ -209,8 +205,7 @@ public final class Route {
     void serve(Request request, Map<String, String> path, Caller caller, Responder responder) {
         declared.access.check(caller.token());
         if (path.containsKey("volume")) {
-            new Call(caller, request, declared.id, path, Optional.empty(), Optional.empty())
-                    .volume();
+            Access.volume(caller.token(), path.get("volume"));
         }
         request.query().forEach((name, values) -> parameter(name).check(values));
         if (declared.body.isEmpty() && request.body().hasRemaining()) {
