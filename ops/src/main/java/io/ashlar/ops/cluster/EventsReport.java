@@ -108,8 +108,7 @@ public record EventsReport(List<Event> events) implements Report {
                             + " was deleted"
                             + (row.count() == 0
                                     ? ""
-                                    : ", and can be undeleted until "
-                                            + Instant.ofEpochSecond(row.count() / 1000));
+                                    : ", and can be undeleted until " + Times.utc(row.count()));
             case VOLUME_UNDELETED ->
                     "volume %s (id %s) was undeleted".formatted(row.volume(), row.count());
             case VOLUME_PURGED ->
@@ -136,9 +135,7 @@ public record EventsReport(List<Event> events) implements Report {
             case SERVER_DRAINING -> row.server() + " is being drained";
             case SERVER_UNDRAINED -> row.server() + " may hold mirrors again";
             case MAINTENANCE_ENTERED ->
-                    row.server()
-                            + " is in maintenance mode until "
-                            + Instant.ofEpochSecond(row.count() / 1000);
+                    row.server() + " is in maintenance mode until " + Times.utc(row.count());
             case MAINTENANCE_EXITED -> row.server() + " left maintenance mode";
             case MAINTENANCE_EXPIRED -> "the maintenance mode of " + row.server() + " expired";
             case SERVER_REMOVED -> row.server() + " was removed";
@@ -173,7 +170,7 @@ public record EventsReport(List<Event> events) implements Report {
             case VOLUME_RENAMED -> "volume " + row.text() + " was renamed to " + row.volume();
             case TOKEN_CREATED ->
                     "token %s was created, valid until %s"
-                            .formatted(row.text(), Instant.ofEpochSecond(row.count() / 1000));
+                            .formatted(row.text(), Times.utc(row.count()));
             case MACHINES_CHANGED, HOST_KEY_CHANGED, STORE_CHANGED -> row.text();
             case TOKEN_REVOKED -> "token " + row.text() + " was revoked";
             case API_REQUEST -> row.text();

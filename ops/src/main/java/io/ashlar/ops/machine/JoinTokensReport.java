@@ -5,7 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.JoinTokenRow;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
-import java.time.Instant;
+import io.ashlar.ops.report.Times;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public record JoinTokensReport(List<Entry> tokens) implements Report {
                 row.id(),
                 row.role().toString(),
                 row.volumes(),
-                Instant.ofEpochSecond(row.expiresAtMillis() / 1000).toString(),
+                Times.utc(row.expiresAtMillis()),
                 row.usedBy().isPresent() ? "used" : unused,
                 row.usedBy().map(Machine::name));
     }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.machine;
 
+import io.ashlar.ops.report.Count;
 import io.ashlar.ops.report.Report;
 
 /**
@@ -13,11 +14,10 @@ public record MoveReport(String volume, String from, String to, int mirrors, boo
 
     @Override
     public String text() {
-        return "%s %d mirror%s of %s from %s to %s"
+        return "%s %s of %s from %s to %s"
                 .formatted(
                         finished ? "moved" : "moving",
-                        mirrors,
-                        mirrors == 1 ? "" : "s",
+                        Count.of(mirrors, "mirror"),
                         volume,
                         from,
                         to);

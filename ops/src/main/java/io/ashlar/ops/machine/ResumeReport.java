@@ -1,5 +1,6 @@
 package io.ashlar.ops.machine;
 
+import io.ashlar.ops.report.Count;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
 import java.util.List;
@@ -37,10 +38,7 @@ public record ResumeReport(List<Volume> volumes, List<Other> others, boolean mor
         } else if (done) {
             text.add(
                     "Resumed %s. Each client's first flush fails once; check the file systems and databases."
-                            .formatted(
-                                    volumes.size() == 1
-                                            ? "1 volume"
-                                            : volumes.size() + " volumes"));
+                            .formatted(Count.of(volumes.size(), "volume")));
         } else {
             TextTable table = new TextTable("VOLUME", "EXTENTS", "WAITS FOR", "MAY LOSE");
             volumes.forEach(volume ->

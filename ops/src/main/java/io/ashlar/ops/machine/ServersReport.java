@@ -10,8 +10,8 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.TextTable;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.report.Warning;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -62,11 +62,9 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
         /** Converts a row's window. */
         public static Maintenance of(MaintenanceWindow window) {
             return new Maintenance(
-                    time(window.sinceMillis()), time(window.untilMillis()), window.expired());
-        }
-
-        private static String time(long millis) {
-            return Instant.ofEpochSecond(millis / 1000).toString();
+                    Times.utc(window.sinceMillis()),
+                    Times.utc(window.untilMillis()),
+                    window.expired());
         }
     }
 

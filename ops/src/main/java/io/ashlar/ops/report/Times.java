@@ -6,7 +6,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 
-/** Formats local times. All other printed times are in ISO 8601 form, and end in Z. */
+/** Formats times. Each names its zone. */
 public final class Times {
 
     /** It uses offsets, because abbreviations such as IST name several zones. */
@@ -21,5 +21,10 @@ public final class Times {
     /** Formats a time in this machine's zone, as in {@code 2026-07-01 14:00:00 UTC+02:00}. */
     public static String local(Instant time) {
         return LOCAL.format(time.atZone(ZoneId.systemDefault()));
+    }
+
+    /** Formats milliseconds since 1970 in ISO 8601 form, without the fraction of a second. */
+    public static String utc(long millis) {
+        return Instant.ofEpochSecond(millis / 1000).toString();
     }
 }

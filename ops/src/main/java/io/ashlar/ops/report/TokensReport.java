@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.Quota;
 import io.ashlar.metadata.model.StorageQuota;
 import io.ashlar.metadata.model.TokenRow;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +44,7 @@ public record TokensReport(List<Token> tokens) implements Report {
 
         /** Builds the report from the token's row. */
         public static Created of(TokenRow row, String secret) {
-            return new Created(row.id(), row.name(), time(row.expiresAtMillis()), secret);
+            return new Created(row.id(), row.name(), Times.utc(row.expiresAtMillis()), secret);
         }
 
         @Override
@@ -73,17 +72,13 @@ public record TokensReport(List<Token> tokens) implements Report {
                             row.prefix(),
                             row.quota(),
                             row.metered() ? Optional.of(answer.usage().get(i)) : Optional.empty(),
-                            time(row.createdAtMillis()),
-                            time(row.expiresAtMillis()),
+                            Times.utc(row.createdAtMillis()),
+                            Times.utc(row.expiresAtMillis()),
                             row.expired(answer.nowMillis()),
                             row.limits(),
                             row.renews()));
         }
         return new TokensReport(List.copyOf(tokens));
-    }
-
-    private static String time(long millis) {
-        return Instant.ofEpochSecond(millis / 1000).toString();
     }
 
     @Override

@@ -13,8 +13,8 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.snapshot.DeletedSnapshotsReport;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -93,8 +93,8 @@ public final class DeletedSnapshots {
                         .flatMap(snapshot -> users.getOrDefault(snapshot.key(), List.of()).stream())
                         .toList(),
                 VolumeReference.of(view),
-                kept.map(each -> Instant.ofEpochSecond(each.deletedMillis() / 1000).toString()),
-                kept.map(each -> Instant.ofEpochSecond(each.expiresMillis() / 1000).toString()));
+                kept.map(each -> Times.utc(each.deletedMillis())),
+                kept.map(each -> Times.utc(each.expiresMillis())));
     }
 
     private void followClones() {

@@ -1,6 +1,5 @@
 package io.ashlar.ops.volume;
 
-import io.ashlar.metadata.model.Problem;
 import io.ashlar.ops.report.Report;
 import io.ashlar.ops.report.Warning;
 import java.util.List;
@@ -14,11 +13,6 @@ import java.util.List;
  * @param problems warnings about reduced fault tolerance
  */
 public record LeadReport(String leader, double seconds, List<Warning> problems) implements Report {
-
-    /** Creates the report with the problems that the metadata group reported. */
-    public static LeadReport of(String leader, double seconds, List<Problem> problems) {
-        return new LeadReport(leader, seconds, Warning.of(problems));
-    }
 
     @Override
     public String text() {

@@ -11,7 +11,7 @@ import io.ashlar.metadata.model.DeletionSettings;
 import io.ashlar.metadata.model.RecoverableVolume;
 import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeView;
-import java.time.Instant;
+import io.ashlar.ops.report.Times;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,26 +70,19 @@ public record RecoverableVolumes(MetadataClient metadata) {
             throw new StorageException(
                     ErrorCode.CONFLICT,
                     "%s deleted volumes had the name '%s': use %s, or see 'ashlar volume list --deleted'"
-                            .formatted(
-                                    found.size(),
-                                    text,
-                                    found.stream()
-                                            .sorted(
-                                                    Comparator.comparingLong(
-                                                                    RecoverableVolume
-                                                                            ::deletedMillis)
-                                                            .reversed())
-                                            .limit(MAX_NAMED)
-                                            .map(each ->
-                                                    "%s (deleted at %s)"
-                                                            .formatted(
-                                                                    each.reference(),
-                                                                    Instant.ofEpochSecond(
-                                                                            each.deletedMillis()
-                                                                                    / 1000)))
-                                            .collect(Collectors.joining(" or "))));
+                            .formatted(found.size(), text, newest(found)));
         }
         return found.getFirst();
+    }
+
+    private static String newest(List<RecoverableVolume> volumes) {
+        return volumes.stream()
+                .sorted(Comparator.comparingLong(RecoverableVolume::deletedMillis).reversed())
+                .limit(MAX_NAMED)
+                .map(each ->
+                        "%s (deleted at %s)"
+                                .formatted(each.reference(), Times.utc(each.deletedMillis())))
+                .collect(Collectors.joining(" or "));
     }
 
     /** Brings a volume back under this name. */

@@ -5,7 +5,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.metadata.model.DaemonName;
-import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.raft.AddressChange;
 import io.ashlar.metadata.raft.Membership;
@@ -183,7 +182,7 @@ public final class MetadataCommand implements Runnable, CheckedOptions {
             })
     void add(@Parameters(paramLabel = "ID@HOST:PORT") PeerAddress peer) {
         session.print(
-                DoneReport.of("added", peer.toString(), problems(peer, membership().add(peer))));
+                new DoneReport("added", peer.toString(), problems(peer, membership().add(peer))));
     }
 
     @Command(
@@ -198,7 +197,7 @@ public final class MetadataCommand implements Runnable, CheckedOptions {
                                             + "Without a majority, the group is unavailable.")
                     boolean accept) {
         Strength left = membership().remove(peer, accept);
-        session.print(DoneReport.of("removed", peer.toString(), problems(peer, left)));
+        session.print(new DoneReport("removed", peer.toString(), problems(peer, left)));
     }
 
     @Command(
@@ -211,7 +210,7 @@ public final class MetadataCommand implements Runnable, CheckedOptions {
                     String peer) {
         Membership.Lead lead = membership().transfer(peer);
         session.print(
-                LeadReport.of(
+                new LeadReport(
                         lead.peer().toString(),
                         lead.pause().toNanos() / 1e9,
                         problems(lead.peer(), lead.strength())));
@@ -221,9 +220,9 @@ public final class MetadataCommand implements Runnable, CheckedOptions {
         return new Membership(session.group(), session.tls());
     }
 
-    private static List<Problem> problems(Object peer, Strength group) {
+    private static List<Warning> problems(Object peer, Strength group) {
         return group.risk().stream()
-                .map(risk -> ProblemKind.PEERS.of(peer.toString(), risk))
+                .map(risk -> new Warning(ProblemKind.PEERS.id(), peer.toString(), risk))
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package io.ashlar.ops.volume.api;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.RewriteRow;
@@ -77,27 +78,19 @@ public record Volume(
                 Optional<List<ClientReport>> clients)
         implements Located, Tagged {
 
+    /** Describes a volume in the answer to a change. */
     static Volume of(VolumeView view) {
-        return of(view, Optional.empty());
-    }
-
-    private static Volume of(VolumeView view, Optional<String> warning) {
-        return of(
-                view.volume(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                warning,
-                Optional.empty());
+        VolumeRow row = view.volume();
+        return of(row, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Describes a new volume, with what it lacks of its parent or of its mirrors. */
     public static Volume created(VolumeView view, Optional<String> omissions) {
-        return of(
-                view,
+        Optional<String> warning =
                 Stream.of(omissions, InitialCopies.warning(view))
                         .flatMap(Optional::stream)
-                        .reduce((first, second) -> first + "; " + second));
+                        .reduce((first, second) -> first + "; " + second);
+        return Copy.of(Volume.class, of(view)).with(Volume::warning, warning).build();
     }
 
     /** Describes listed volumes with their health. */
@@ -118,7 +111,6 @@ public record Volume(
                             Optional.ofNullable(contents.get(row.id())),
                             condition.map(VolumeCondition::counts).or(() -> health),
                             Optional.of(ConditionReport.of(condition)),
-                            Optional.empty(),
                             clients.apply(row.id())
                                     .map(all ->
                                             anonymous ? ClientReport.withoutHostNames(all) : all)));
@@ -131,7 +123,6 @@ public record Volume(
             Optional<VolumeContent> content,
             Optional<VolumeHealth> health,
             Optional<ConditionReport> condition,
-            Optional<String> warning,
             Optional<List<ClientReport>> clients) {
         VolumeSettings settings =
                 content.map(known -> VolumeSettings.of(row, known.settings()))
@@ -156,7 +147,7 @@ public record Volume(
                 content.map(VolumeContent::dataBytes).filter(bytes -> bytes >= 0),
                 content.map(VolumeContent::parent).filter(name -> !name.isEmpty()),
                 content.map(_ -> settings.isSet(VolumeSetting.DELETE_PROTECTION)),
-                warning,
+                Optional.empty(),
                 clients);
     }
 

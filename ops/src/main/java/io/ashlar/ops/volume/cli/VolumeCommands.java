@@ -37,6 +37,7 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.NbdUris;
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.Times;
 import io.ashlar.ops.snapshot.StableRead;
 import io.ashlar.ops.volume.ClientReconnect;
 import io.ashlar.ops.volume.CopyWarnings;
@@ -67,7 +68,6 @@ import io.ashlar.ops.volume.VolumeSettingsChange;
 import io.ashlar.ops.volume.VolumesReport;
 import io.ashlar.ops.volume.image.ImageTransfer;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -721,8 +721,7 @@ public record VolumeCommands(Session session) {
                                             .printf(
                                                     "%1$s can be undeleted until %2$s; 'ashlar volume purge %1$s' frees its space now%n",
                                                     kept.reference(),
-                                                    Instant.ofEpochSecond(
-                                                            kept.expiresMillis() / 1000)));
+                                                    Times.utc(kept.expiresMillis())));
         } catch (StorageException e) {
             session.err()
                     .println(
