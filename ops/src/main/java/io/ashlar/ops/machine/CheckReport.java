@@ -1,6 +1,7 @@
 package io.ashlar.ops.machine;
 
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.tables.Agreement;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -14,22 +15,17 @@ import java.util.stream.Collectors;
  * @param findings the mismatches
  */
 public record CheckReport(
-        int volumes, int devicesCompared, int devices, int mirrorsCompared, List<Finding> findings)
+        int volumes,
+        int devicesCompared,
+        int devices,
+        int mirrorsCompared,
+        List<Agreement.Finding> findings)
         implements Report {
-
-    /**
-     * One mismatch.
-     *
-     * @param volume the volume's name, or the path of a device
-     */
-    public record Finding(String volume, String text) {}
 
     @Override
     public String text() {
         String found =
-                findings.stream()
-                        .map(finding -> "%s: %s%n".formatted(finding.volume(), finding.text()))
-                        .collect(Collectors.joining());
+                findings.stream().map(finding -> finding + "\n").collect(Collectors.joining());
         return "%sThe mapping tables of %d volumes are consistent. %d of %d devices compared, %d mirrors: %s."
                 .formatted(
                         found,

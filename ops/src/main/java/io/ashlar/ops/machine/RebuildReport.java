@@ -1,6 +1,7 @@
 package io.ashlar.ops.machine;
 
 import io.ashlar.ops.report.Report;
+import io.ashlar.ops.tables.Rebuild;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,35 +21,9 @@ public record RebuildReport(
         boolean settingsOpen,
         int volumes,
         int mirrors,
-        List<Question> questions,
+        List<Rebuild.Question> questions,
         String written)
         implements Report {
-
-    /**
-     * A volume that needs the operator's decision, with the reasons why its recovery is uncertain.
-     *
-     * @param acceptable whether the volume can be recovered if the operator accepts the risk
-     * @param answered whether the operator has decided
-     */
-    public record Question(
-            long volume, String name, List<String> reasons, boolean acceptable, boolean answered) {
-
-        private String text() {
-            return "volume %d '%s'%s%n%s%n"
-                    .formatted(
-                            volume,
-                            name,
-                            answered
-                                    ? ", decided"
-                                    : acceptable
-                                            ? ": --accept %d or --leave-out %d"
-                                                    .formatted(volume, volume)
-                                            : " cannot be recovered: --leave-out " + volume,
-                            reasons.stream()
-                                    .map(reason -> "  " + reason)
-                                    .collect(Collectors.joining(System.lineSeparator())));
-        }
-    }
 
     /** Whether a decision is still missing. */
     public boolean open() {
@@ -60,7 +35,7 @@ public record RebuildReport(
     @Override
     public String text() {
         StringBuilder text = new StringBuilder();
-        questions.forEach(question -> text.append(question.text()).append("\n"));
+        questions.forEach(question -> text.append(text(question)).append("\n"));
         if (devicesOpen) {
             text.append(
                     """
@@ -90,6 +65,21 @@ public record RebuildReport(
                         "Not recovered: labels, publications, schedules, replication, tokens and cluster settings.\n")
                 .append(end())
                 .toString();
+    }
+
+    private static String text(Rebuild.Question question) {
+        String choices =
+                question.acceptable()
+                        ? ": --accept %1$d or --leave-out %1$d".formatted(question.volume())
+                        : " cannot be recovered: --leave-out " + question.volume();
+        return "volume %d '%s'%s%n%s%n"
+                .formatted(
+                        question.volume(),
+                        question.name(),
+                        question.answered() ? ", decided" : choices,
+                        question.reasons().stream()
+                                .map(reason -> "  " + reason)
+                                .collect(Collectors.joining("\n")));
     }
 
     private String end() {

@@ -50,9 +50,7 @@ public final class TableFiles {
                 result.devices(),
                 result.known(),
                 result.mirrors(),
-                result.findings().stream()
-                        .map(found -> new CheckReport.Finding(found.volume(), found.text()))
-                        .toList());
+                result.findings());
     }
 
     /**
@@ -96,15 +94,7 @@ public final class TableFiles {
                 !settings.complete(),
                 result.volumes(),
                 result.mirrors(),
-                result.questions().stream()
-                        .map(q ->
-                                new RebuildReport.Question(
-                                        q.volume(),
-                                        q.name(),
-                                        q.reasons(),
-                                        q.acceptable(),
-                                        q.answered()))
-                        .toList(),
+                result.questions(),
                 writes ? out.get().toString() : "");
     }
 }

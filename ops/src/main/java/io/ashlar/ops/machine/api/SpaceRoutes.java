@@ -11,7 +11,6 @@ import io.ashlar.ops.api.route.Route;
 import io.ashlar.ops.cluster.SpaceReport;
 import io.ashlar.ops.cluster.VolumeSpaceReport;
 import io.ashlar.ops.machine.CapacityReport;
-import io.ashlar.ops.machine.PoolCapacity;
 import java.util.List;
 
 /** The routes that show what uses the space. */
@@ -96,7 +95,7 @@ public final class SpaceRoutes {
     }
 
     private static CapacityReport capacity(Call call) {
-        return PoolCapacity.ask(
+        return CapacityReport.ask(
                 call.unfiltered(),
                 prefix(call),
                 call.text(MIRRORS)

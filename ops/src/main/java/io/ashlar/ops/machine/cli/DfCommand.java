@@ -4,7 +4,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.cli.session.OutputFormat;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.SpaceReport;
-import io.ashlar.ops.machine.PoolCapacity;
+import io.ashlar.ops.machine.CapacityReport;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,7 +65,7 @@ public final class DfCommand implements Runnable {
         session.format(json ? OutputFormat.JSON : session.format());
         session.print(
                 mirrors.isPresent()
-                        ? PoolCapacity.ask(session, prefix, mirrors.get(), deviceClass)
+                        ? CapacityReport.ask(session, prefix, mirrors.get(), deviceClass)
                         : SpaceReport.ask(
                                 session, new Query.ShowUsage(prefix, deviceClass, after, limit)));
     }
