@@ -32,6 +32,11 @@ public final class TextTable {
         return this;
     }
 
+    /** Whether it has only its headings. */
+    public boolean isEmpty() {
+        return lines.size() == 1;
+    }
+
     /** Returns the lines added since the last call. Columns never shrink between calls. */
     public String take() {
         String text = toString();

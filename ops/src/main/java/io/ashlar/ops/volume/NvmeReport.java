@@ -45,8 +45,7 @@ public record NvmeReport(
 
     /** Describes all publications of a volume and its snapshots to NVMe hosts. */
     public static List<NvmeReport> ask(MetadataClient metadata, VolumeView view) {
-        if (view.volume().publications().hosts().isEmpty()
-                && view.snapshots().stream().allMatch(row -> row.publications().rows().isEmpty())) {
+        if (!Conditions.isPublishedToHosts(view)) {
             return List.of();
         }
         ClusterId cluster = metadata.clusterId();

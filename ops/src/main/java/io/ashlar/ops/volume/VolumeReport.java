@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -292,8 +293,8 @@ public record VolumeReport(
         List<Mirror> mirrors = new ArrayList<>();
         for (ExtentRow extent : view.extents()) {
             for (MirrorId id : extent.mirrors()) {
-                LocationRow location = row(view.locations(), id);
-                ServerRow server = row(view.servers(), location.server());
+                LocationRow location = Objects.requireNonNull(view.locations().get(id));
+                ServerRow server = Objects.requireNonNull(view.servers().get(location.server()));
                 mirrors.add(
                         new Mirror(
                                 id.value(),
@@ -305,11 +306,6 @@ public record VolumeReport(
             }
         }
         return List.copyOf(mirrors);
-    }
-
-    private static <K, V> V row(Map<K, V> table, K key) {
-        return Optional.ofNullable(table.get(key))
-                .orElseThrow(() -> new IllegalStateException("the tables lack a row for " + key));
     }
 
     private static List<Long> ids(List<MirrorId> mirrors) {
@@ -439,10 +435,10 @@ public record VolumeReport(
         TextTable table =
                 new TextTable(
                         "EXTENT", "EPOCH", "WENT ON", "ABANDONED", "AT", "OPERATOR", "REASON");
-        boolean any = false;
+
         for (Extent e : extents) {
             for (Decision d : e.overrides) {
-                any = true;
+
                 table.row(
                         e.id,
                         d.waits ? "pending" : d.epoch,
@@ -453,7 +449,7 @@ public record VolumeReport(
                         d.reason);
             }
         }
-        return any ? "\n\noverrides by operators\n" + table : "";
+        return table.isEmpty() ? "" : "\n\noverrides by operators\n" + table;
     }
 
     private static String list(List<Long> ids) {

@@ -4,13 +4,13 @@ import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.DurableFile;
 import io.ashlar.ops.apiclient.TokenFile;
 import io.ashlar.ops.json.Json;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
@@ -90,20 +90,9 @@ public record LoginFile(Path path, boolean chosen) {
             if (exists() && !(Files.isRegularFile(path) && Files.size(path) == 0)) {
                 Login _ = parse();
             }
-            Path directory = Files.createDirectories(path.resolveSibling(""));
-            Path next =
-                    Files.createTempFile(
-                            directory,
-                            "login",
-                            ".next",
-                            PosixFilePermissions.asFileAttribute(
-                                    PosixFilePermissions.fromString("rw-------")));
-            try {
-                Files.writeString(next, Json.text(login) + "\n", StandardOpenOption.SYNC);
-                Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(next);
-            }
+            Files.createDirectories(path.resolveSibling(""));
+            byte[] content = (Json.text(login) + "\n").getBytes(StandardCharsets.UTF_8);
+            DurableFile.replacePrivately(path, out -> out.write(content));
         } catch (IOException e) {
             throw failure("write", e);
         }

@@ -14,7 +14,6 @@ import io.ashlar.ops.volume.RewriteContent;
 import io.ashlar.ops.volume.RewriteTarget;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
@@ -59,10 +58,7 @@ final class ImageContent implements RewriteContent {
         String version = String.valueOf(image.file().toFile().lastModified());
         if (!image.file().isAbsolute()) {
             // The address of a remote image may contain credentials.
-            version =
-                    HexFormat.of()
-                            .formatHex(
-                                    Sha256.digest().digest(name.getBytes(StandardCharsets.UTF_8)));
+            version = Sha256.hex(name.getBytes(StandardCharsets.UTF_8));
             name = "an image from " + name.split(":", 2)[0];
         }
         return new RewriteSource(
