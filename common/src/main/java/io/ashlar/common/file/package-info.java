@@ -1,6 +1,6 @@
 /**
- * File operations that the JDK lacks: durable replacement, recursive deletion, and readable errors
- * for directories.
+ * File operations that the JDK lacks: durable replacement, recursive deletion, readable errors for
+ * directories, and calls of the C library.
  */
 @NullMarked
 package io.ashlar.common.file;

@@ -1,17 +1,13 @@
 package io.ashlar.dataplane.loop;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.ashlar.common.file.NativeFunction;
 import io.netty.channel.Channel;
 import io.netty.channel.unix.UnixChannel;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 
 /**
  * Uses poll(2) to detect that the remote end has closed a socket, even if unread data precedes the
@@ -32,22 +28,10 @@ public final class Hangup {
 
     private static final long FIONREAD = 0x541B;
 
-    private static final MethodHandle POLL =
-            function("poll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
-    private static final MethodHandle IOCTL =
-            function(
-                    "ioctl",
-                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
-                    Linker.Option.firstVariadicArg(2));
+    private static final NativeFunction POLL = NativeFunction.named("poll");
+    private static final NativeFunction IOCTL = NativeFunction.named("ioctl");
 
     private Hangup() {}
-
-    @SuppressWarnings("restricted") // links the functions above, with their exact signatures
-    private static MethodHandle function(
-            String name, FunctionDescriptor type, Linker.Option... options) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
-    }
 
     /** Returns whether the remote end has closed or reset the socket. Always false with NIO. */
     public static boolean of(Channel channel) {
@@ -66,10 +50,8 @@ public final class Hangup {
     public static int unread(UnixChannel channel) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(JAVA_INT);
-            int failed = (int) IOCTL.invokeExact(channel.fd().intValue(), FIONREAD, bytes);
+            int failed = (int) IOCTL.call(channel.fd().intValue(), FIONREAD, bytes.address(), 0);
             return failed == 0 ? bytes.get(JAVA_INT, 0) : 0;
-        } catch (Throwable e) {
-            throw new IllegalStateException("ioctl", e); // invokeExact declares Throwable
         }
     }
 
@@ -84,10 +66,8 @@ public final class Hangup {
             MemorySegment socket = arena.allocate(POLLFD_BYTES, Integer.BYTES);
             socket.set(JAVA_INT, 0, descriptor);
             socket.set(JAVA_SHORT, EVENTS_AT, CLOSED_BY_PEER);
-            int ready = (int) POLL.invokeExact(socket, 1L, 0);
+            int ready = (int) POLL.call(socket.address(), 1, 0, 0);
             return ready > 0 ? socket.get(JAVA_SHORT, REVENTS_AT) : 0;
-        } catch (Throwable e) {
-            throw new IllegalStateException("poll", e); // invokeExact declares Throwable
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.file;
 
+import io.ashlar.common.file.NativeFunction;
 import java.io.IOException;
 import java.util.Set;
 
@@ -41,14 +42,16 @@ enum Aio {
      */
     private static final Set<Long> COHERENT = Set.of(0xEF53L, 0x58465342L, 0x9123683EL);
 
-    private final int number;
+    private static final NativeFunction SYSCALL = NativeFunction.named("syscall");
+
+private final int number;
 
     Aio(int onX86, int onArm) {
         number = NativeFile.ARM ? onArm : onX86;
     }
 
     long with(long a, long b, long c, long d, long e) {
-        return SystemCall.SYSCALL.call(number, a, b, c, d, e);
+        return SYSCALL.call(number, a, b, c, d, e);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.file;
 
+import io.ashlar.common.file.NativeFunction;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
@@ -79,7 +80,7 @@ final class KernelQueue implements WriteQueue {
                         "direct writes are unavailable for {}, using the page cache:"
                                 + " io_setup failed with errno {}; check the limit fs.aio-max-nr",
                         path,
-                        SystemCall.errno());
+                        NativeFunction.errno());
             }
         }
         return context != 0;
@@ -94,7 +95,7 @@ final class KernelQueue implements WriteQueue {
     public void collect(boolean wait, Listener listener) throws IOException {
         long timeout = wait ? 0 : noTime.address();
         long count = Aio.GET_EVENTS.with(context, wait ? 1 : 0, DEPTH, events.address(), timeout);
-        if (count < 0 && SystemCall.errno() != Aio.INTERRUPTED) {
+        if (count < 0 && NativeFunction.errno() != Aio.INTERRUPTED) {
             throw NativeFile.failed("io_getevents for", path);
         }
         for (long event = 0; event < count * Aio.EVENT_BYTES; event += Aio.EVENT_BYTES) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.file;
 
+import io.ashlar.common.file.NativeFunction;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
@@ -33,7 +34,7 @@ final class KernelReadQueue implements ReadQueue {
         }
         MemorySegment made = arena.allocate(JAVA_LONG);
         if (Aio.SETUP.with(DEPTH, made.address(), 0, 0, 0) != 0) {
-            int error = SystemCall.errno();
+            int error = NativeFunction.errno();
             throw new IOException(
                     "io_setup failed with errno " + error + "; check the limit fs.aio-max-nr");
         }
@@ -55,7 +56,7 @@ final class KernelReadQueue implements ReadQueue {
     @Override
     public int collect(int count, long[] results) throws IOException {
         long ended = Aio.GET_EVENTS.with(context, count, DEPTH, events.address(), 0);
-        int error = ended < 0 ? SystemCall.errno() : 0;
+        int error = ended < 0 ? NativeFunction.errno() : 0;
         if (ended < 0 && error != Aio.INTERRUPTED) {
             throw new IOException("io_getevents failed with errno " + error);
         }

@@ -4,10 +4,12 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.ashlar.common.file.NativeFunction;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * A file descriptor for operations that {@code FileChannel} lacks: direct I/O, preallocation and
@@ -19,7 +21,18 @@ final class NativeFile implements AutoCloseable {
     static final boolean ARM = System.getProperty("os.arch").equals("aarch64");
     static final boolean X86 = System.getProperty("os.arch").equals("amd64");
 
-    private static final int CLOSE_ON_EXEC = 0x80000;
+    private static final NativeFunction OPEN = NativeFunction.named("open");
+    private static final NativeFunction CLOSE = NativeFunction.named("close");
+    private static final NativeFunction PREAD = NativeFunction.named("pread");
+    private static final NativeFunction PREADV2 = NativeFunction.named("preadv2");
+    private static final NativeFunction FALLOCATE = NativeFunction.named("fallocate");
+    private static final NativeFunction STATX = NativeFunction.named("statx");
+    private static final NativeFunction FSTATFS = NativeFunction.named("fstatfs");
+    private static final NativeFunction MMAP = NativeFunction.named("mmap");
+    private static final NativeFunction MUNMAP = NativeFunction.named("munmap");
+    private static final NativeFunction MINCORE = NativeFunction.named("mincore");
+
+    static final int CLOSE_ON_EXEC = 0x80000;
     private static final int DIRECT = ARM ? 0x10000 : 0x4000;
 
     private static final int READ_WRITE = 2;
@@ -45,7 +58,7 @@ final class NativeFile implements AutoCloseable {
     private static final long NOT_MAPPED = -1;
 
     /** The kernel's page size. */
-    static final int PAGE = (int) SystemCall.GETPAGESIZE.call(0, 0);
+    static final int PAGE = (int) NativeFunction.named("getpagesize").call(0, 0);
 
     private final Path path;
     private final int descriptor;
@@ -90,7 +103,7 @@ final class NativeFile implements AutoCloseable {
     private static NativeFile open(Path path, int how) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = arena.allocateFrom(path.toString());
-            int descriptor = (int) SystemCall.OPEN.call(name.address(), how | CLOSE_ON_EXEC);
+            int descriptor = (int) OPEN.call(name.address(), how | CLOSE_ON_EXEC);
             if (descriptor < 0) {
                 throw failed("open", path);
             }
@@ -100,7 +113,7 @@ final class NativeFile implements AutoCloseable {
 
     /** Calls {@code pread} once. Returns the number of bytes read, or 0 at the end of the file. */
     int read(MemorySegment target, long at) throws IOException {
-        long n = SystemCall.PREAD.call(descriptor, target.address(), target.byteSize(), at);
+        long n = PREAD.call(descriptor, target.address(), target.byteSize(), at);
         if (n < 0) {
             throw failed("read", path);
         }
@@ -116,29 +129,20 @@ final class NativeFile implements AutoCloseable {
      * unsupported file system, are ignored; a later write reports them if they matter.
      */
     boolean reserve(long at, long length) {
-        int failed = (int) SystemCall.FALLOCATE.call(descriptor, KEEP_SIZE, at, length);
-        int error = failed == 0 ? 0 : SystemCall.errno();
+        int failed = (int) FALLOCATE.call(descriptor, KEEP_SIZE, at, length);
+        int error = failed == 0 ? 0 : NativeFunction.errno();
         return error != NO_SPACE && error != OVER_QUOTA && error != TOO_LARGE;
     }
 
     /** Allocates a range and extends the file to cover it. Returns false on any error. */
     boolean extend(long at, long length) {
-        return (int) SystemCall.FALLOCATE.call(descriptor, 0, at, length) == 0;
+        return (int) FALLOCATE.call(descriptor, 0, at, length) == 0;
     }
 
     /** Returns the number of bytes allocated to the file. */
     long reserved() throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
-            long nothing = arena.allocateFrom("").address();
-            long failed =
-                    SystemCall.STATX.call(
-                            descriptor, nothing, AT_EMPTY_PATH, BLOCKS, found.address(), 0);
-            if ((int) failed != 0) {
-                throw failed("statx", path);
-            }
-            return found.get(JAVA_LONG, BLOCKS_AT) * BLOCK;
-        }
+        return status(BLOCKS).orElseThrow(() -> failed("statx", path)).get(JAVA_LONG, BLOCKS_AT)
+                * BLOCK;
     }
 
     /**
@@ -146,19 +150,21 @@ final class NativeFile implements AutoCloseable {
      * report it, which is the case before Linux 6.1 and on btrfs.
      */
     int directAlignment() {
+        return status(DIRECT_ALIGNMENT)
+                .map(found -> found.get(JAVA_INT, DIRECT_ALIGNMENT_AT))
+                .filter(alignment -> alignment > 0)
+                .orElse(LARGE_SECTOR);
+    }
+
+    /** Returns the {@code struct statx} with these fields, or empty if the call fails. */
+    private Optional<MemorySegment> status(int fields) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
             long nothing = arena.allocateFrom("").address();
-            long failed =
-                    SystemCall.STATX.call(
-                            descriptor,
-                            nothing,
-                            AT_EMPTY_PATH,
-                            DIRECT_ALIGNMENT,
-                            found.address(),
-                            0);
-            int alignment = (int) failed == 0 ? found.get(JAVA_INT, DIRECT_ALIGNMENT_AT) : 0;
-            return alignment > 0 ? alignment : LARGE_SECTOR;
+            return (int) STATX.call(descriptor, nothing, AT_EMPTY_PATH, fields, found.address(), 0)
+                            == 0
+                    ? Optional.of(MemorySegment.ofArray(found.toArray(JAVA_LONG)))
+                    : Optional.empty();
         }
     }
 
@@ -166,7 +172,7 @@ final class NativeFile implements AutoCloseable {
     long fileSystem() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
-            if ((int) SystemCall.FSTATFS.call(descriptor, found.address()) != 0) {
+            if ((int) FSTATFS.call(descriptor, found.address()) != 0) {
                 throw failed("fstatfs", path);
             }
             return found.get(JAVA_LONG, 0);
@@ -187,12 +193,12 @@ final class NativeFile implements AutoCloseable {
      */
     int readNow(MemorySegment vector, int length, long at) {
         vector.set(JAVA_LONG, Long.BYTES, length);
-        return (int) SystemCall.PREADV2.call(descriptor, vector.address(), 1, at, NO_WAIT, 0);
+        return (int) PREADV2.call(descriptor, vector.address(), 1, at, NO_WAIT, 0);
     }
 
     /** Maps the start of the file without access rights, for use with {@link #resident}. */
     MemorySegment map(long length) throws IOException {
-        long map = SystemCall.MMAP.call(0, length, 0, SHARED, descriptor, 0);
+        long map = MMAP.call(0, length, 0, SHARED, descriptor, 0);
         if (map == NOT_MAPPED) {
             throw failed("map", path);
         }
@@ -204,7 +210,7 @@ final class NativeFile implements AutoCloseable {
         long from = at & -PAGE;
         int count = (int) ((at + length - from + PAGE - 1) / PAGE);
         long bytes = (long) count * PAGE;
-        if ((int) SystemCall.MINCORE.call(map.address() + from, bytes, pages.address(), 0) != 0) {
+        if ((int) MINCORE.call(map.address() + from, bytes, pages.address(), 0) != 0) {
             return false;
         }
         for (int i = 0; i < count; i++) {
@@ -217,17 +223,21 @@ final class NativeFile implements AutoCloseable {
 
     /** Releases a mapping that {@link #map} returned. */
     static void unmap(MemorySegment map, long length) {
-        long _ = SystemCall.MUNMAP.call(map.address(), length);
+        long _ = MUNMAP.call(map.address(), length);
     }
 
     /** Creates an exception with the errno of this thread's last call. */
     static IOException failed(String what, Path path) {
-        int error = SystemCall.errno();
+        int error = NativeFunction.errno();
         return new IOException(what + " " + path + ": error " + error);
     }
 
     @Override
     public void close() {
-        long _ = SystemCall.CLOSE.call(descriptor, 0);
+        close(descriptor);
+    }
+
+    static void close(int descriptor) {
+        long _ = CLOSE.call(descriptor, 0);
     }
 }

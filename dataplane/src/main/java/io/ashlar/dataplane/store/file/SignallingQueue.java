@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.file;
 
+import io.ashlar.common.file.NativeFunction;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
@@ -16,7 +17,6 @@ import java.util.List;
 final class SignallingQueue {
     static final int SLOTS = 64;
     static final int SLOT_BYTES = 24 << 10; // the longest range, in whole sectors of 4 KiB
-    private static final int CLOSE_ON_EXEC = 0x80000;
 
     /** Receives the number of bytes that a slot's read has returned; negative after a failure. */
     interface Listener {
@@ -35,10 +35,10 @@ final class SignallingQueue {
 
     SignallingQueue() throws IOException {
         MemorySegment made = arena.allocate(JAVA_LONG);
-        eventDescriptor = (int) SystemCall.EVENTFD.call(0, CLOSE_ON_EXEC);
+        eventDescriptor = (int) NativeFunction.named("eventfd").call(0, NativeFile.CLOSE_ON_EXEC);
         if (eventDescriptor < 0 || Aio.SETUP.with(SLOTS, made.address(), 0, 0, 0) != 0) {
-            int error = SystemCall.errno();
-            SystemCall.CLOSE.call(eventDescriptor, 0);
+            int error = NativeFunction.errno();
+            NativeFile.close(eventDescriptor);
             arena.close();
             throw new IOException(
                     "errno " + error + "; check the limits on open files and fs.aio-max-nr");
@@ -99,6 +99,6 @@ final class SignallingQueue {
         if (Aio.DESTROY.with(context, 0, 0, 0, 0) == 0) {
             arena.close();
         }
-        SystemCall.CLOSE.call(eventDescriptor, 0);
+        NativeFile.close(eventDescriptor);
     }
 }

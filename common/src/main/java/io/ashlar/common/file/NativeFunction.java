@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.store.file;
+package io.ashlar.common.file;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -10,28 +10,14 @@ import java.lang.foreign.MemoryLayout.PathElement;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
-import java.util.Locale;
 
 /**
- * The C library functions that devices call. All of them are called through one method handle with
- * six integer arguments, because linking a handle for each signature took a tenth of a server's
- * start-up time. This works on x86-64 and AArch64, where the first six integer or pointer arguments
- * are passed in registers, and a function ignores the registers that it does not use. Thread-safe.
+ * A function of the C library. All functions are called through one method handle with six integer
+ * arguments, because linking a handle for each signature took a tenth of a server's start-up time.
+ * This works on x86-64 and AArch64, where the first six integer or pointer arguments are passed in
+ * registers, and a function ignores the registers that it does not use. Thread-safe.
  */
-enum SystemCall {
-    OPEN,
-    CLOSE,
-    PREAD,
-    PREADV2,
-    FALLOCATE,
-    STATX,
-    FSTATFS,
-    MMAP,
-    MUNMAP,
-    MINCORE,
-    GETPAGESIZE,
-    EVENTFD,
-    SYSCALL;
+public record NativeFunction(long address) {
 
     private static final StructLayout STATE = Linker.Option.captureStateLayout();
     private static final long ERRNO = STATE.byteOffset(PathElement.groupElement("errno"));
@@ -39,11 +25,11 @@ enum SystemCall {
             ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(STATE));
     private static final MethodHandle CALL = link();
 
-    private final long address =
-            Linker.nativeLinker()
-                    .defaultLookup()
-                    .findOrThrow(name().toLowerCase(Locale.ROOT))
-                    .address();
+    /** Looks a function up. */
+    public static NativeFunction named(String name) {
+        return new NativeFunction(
+                Linker.nativeLinker().defaultLookup().findOrThrow(name).address());
+    }
 
     @SuppressWarnings("restricted") // see the class comment
     private static MethodHandle link() {
@@ -59,7 +45,7 @@ enum SystemCall {
      * Calls the function. The caller must keep all referenced memory alive. If the function returns
      * an {@code int}, only the low 32 bits of the result are valid.
      */
-    long call(long a, long b, long c, long d, long e, long f) {
+    public long call(long a, long b, long c, long d, long e, long f) {
         MemorySegment function = MemorySegment.ofAddress(address);
         try {
             return (long) CALL.invokeExact(function, LAST.get(), a, b, c, d, e, f);
@@ -71,17 +57,17 @@ enum SystemCall {
     }
 
     /** Calls a function with up to four arguments. */
-    long call(long a, long b, long c, long d) {
+    public long call(long a, long b, long c, long d) {
         return call(a, b, c, d, 0, 0);
     }
 
     /** Calls a function with up to two arguments. */
-    long call(long a, long b) {
+    public long call(long a, long b) {
         return call(a, b, 0, 0);
     }
 
     /** Returns the errno of this thread's last call. */
-    static int errno() {
+    public static int errno() {
         return LAST.get().get(JAVA_INT, ERRNO);
     }
 }
