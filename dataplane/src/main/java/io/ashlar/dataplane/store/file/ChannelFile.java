@@ -92,21 +92,33 @@ final class ChannelFile implements DeviceFile {
     @Override
     public WriteBehind uncached() {
         if (directWriter.isEmpty()) {
-            try {
-                directWriter =
-                        Optional.of(
-                                new DirectWriter(
-                                        new KernelQueue(path),
-                                        this::writeCached,
-                                        System::nanoTime));
-            } catch (IOException | LinkageError e) {
-                LOG.debug(
-                        "direct writes are unavailable for {}, using the page cache: {}",
-                        path,
-                        Reason.of(e));
-            }
+            directWriter =
+                    ifSupported(
+                            "direct writes",
+                            () ->
+                                    new DirectWriter(
+                                            new KernelQueue(path),
+                                            this::writeCached,
+                                            System::nanoTime));
         }
         return directWriter.<WriteBehind>map(Uncached::new).orElse(WriteBehind.through(this));
+    }
+
+    private interface Opener<T> {
+        T open() throws IOException;
+    }
+
+    private <T> Optional<T> ifSupported(String what, Opener<T> opener) {
+        try {
+            return Optional.of(opener.open());
+        } catch (IOException | LinkageError e) {
+            LOG.debug(
+                    "{} are unavailable for {}, using the page cache: {}",
+                    what,
+                    path,
+                    Reason.of(e));
+            return Optional.empty();
+        }
     }
 
     private void settle() throws IOException {
@@ -220,14 +232,10 @@ final class ChannelFile implements DeviceFile {
     @Override
     public Optional<BatchReader> batchReader() {
         if (batchReader.isEmpty()) {
-            try {
-                batchReader = Optional.of(DirectBatchReader.open(path, this::isInFlight));
-            } catch (IOException | LinkageError e) {
-                LOG.debug(
-                        "batched direct reads are unavailable for {}, using the page cache: {}",
-                        path,
-                        Reason.of(e));
-            }
+            batchReader =
+                    ifSupported(
+                            "batched direct reads",
+                            () -> DirectBatchReader.open(path, this::isInFlight));
         }
         return batchReader.map(reader -> reader);
     }
@@ -235,14 +243,10 @@ final class ChannelFile implements DeviceFile {
     @Override
     public Optional<AsyncReader> asyncReader() {
         if (asyncFile.isEmpty()) {
-            try {
-                asyncFile = Optional.of(Aio.supported(NativeFile.openDirect(path)));
-            } catch (IOException | LinkageError e) {
-                LOG.debug(
-                        "asynchronous direct reads are unavailable for {}, using the page cache: {}",
-                        path,
-                        Reason.of(e));
-            }
+            asyncFile =
+                    ifSupported(
+                            "asynchronous direct reads",
+                            () -> AioContext.supported(NativeFile.openDirect(path)));
         }
         return asyncFile.map(file -> LoopReads.of(file, this::isInFlight));
     }

@@ -58,9 +58,13 @@ final class DirectBatchReader implements BatchReader, AutoCloseable {
      * @throws IOException if the architecture or file system is not supported
      */
     static DirectBatchReader open(Path path, CachedFile.InFlightWrites writes) throws IOException {
-        NativeFile file = Aio.supported(NativeFile.openDirect(path));
+        NativeFile file = AioContext.supported(NativeFile.openDirect(path));
         return new DirectBatchReader(
-                path, () -> new KernelReadQueue(file), file.directAlignment(), writes, file::close);
+                path,
+                () -> new KernelReadQueue(file, new AioContext(ReadQueue.DEPTH)),
+                file.directAlignment(),
+                writes,
+                file::close);
     }
 
     @Override

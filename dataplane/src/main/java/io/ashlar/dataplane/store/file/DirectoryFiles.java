@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -155,9 +156,7 @@ public final class DirectoryFiles implements DeviceFiles {
 
     @Override
     public void syncNames() throws IOException {
-        try (FileChannel names = FileChannel.open(directory, READ)) {
-            names.force(true);
-        }
+        DurableFile.syncNames(directory);
     }
 
     @Override

@@ -39,7 +39,9 @@ final class LoopReads {
             SignallingQueue opened = new SignallingQueue();
             queue = opened;
             if (!loop.watch(
-                    opened.eventDescriptor(), () -> opened.collect(this::end), this::close)) {
+                    opened.eventDescriptor(),
+                    () -> opened.collect((slot, result) -> end((int) slot, result)),
+                    this::close)) {
                 close();
             }
         } catch (IOException | OutOfMemoryError e) {

@@ -1,11 +1,8 @@
 package io.ashlar.dataplane.store.file;
 
 import io.ashlar.common.file.NativeFunction;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
-
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
@@ -18,32 +15,28 @@ final class SignallingQueue {
     static final int SLOTS = 64;
     static final int SLOT_BYTES = 24 << 10; // the longest range, in whole sectors of 4 KiB
 
-    /** Receives the number of bytes that a slot's read has returned; negative after a failure. */
-    interface Listener {
-        void ended(int slot, long result);
-    }
-
     private final Arena arena = Arena.ofShared(); // not freed by the garbage collector
     private final MemorySegment buffers =
             arena.allocate((long) SLOTS * SLOT_BYTES, NativeFile.PAGE);
-    private final MemorySegment requests = arena.allocate(SLOTS * Aio.REQUEST_BYTES, Long.BYTES);
-    private final MemorySegment pointers = arena.allocate(JAVA_LONG, SLOTS);
-    private final MemorySegment events = arena.allocate(SLOTS * Aio.EVENT_BYTES, Long.BYTES);
-    private final MemorySegment noTimeout = arena.allocate(JAVA_LONG, 2);
     private final int eventDescriptor;
-    private final long context;
+    private final AioContext context;
 
     SignallingQueue() throws IOException {
-        MemorySegment made = arena.allocate(JAVA_LONG);
         eventDescriptor = (int) NativeFunction.named("eventfd").call(0, NativeFile.CLOSE_ON_EXEC);
-        if (eventDescriptor < 0 || Aio.SETUP.with(SLOTS, made.address(), 0, 0, 0) != 0) {
-            int error = NativeFunction.errno();
+        try {
+            if (eventDescriptor < 0) {
+                throw new IOException(
+                        "eventfd failed with errno "
+                                + NativeFunction.errno()
+                                + "; check the limit on open files");
+            }
+            context = new AioContext(SLOTS);
+        } catch (IOException e) {
             NativeFile.close(eventDescriptor);
             arena.close();
-            throw new IOException(
-                    "errno " + error + "; check the limits on open files and fs.aio-max-nr");
+            throw e;
         }
-        context = made.get(JAVA_LONG, 0);
+        context.makeNonBlocking(eventDescriptor);
     }
 
     int eventDescriptor() {
@@ -58,16 +51,7 @@ final class SignallingQueue {
      * Describes a read that fails rather than wait for a lock, dirty pages or a full disk queue.
      */
     void prepare(int slot, int descriptor, long at, int length) {
-        long request = (long) slot * Aio.REQUEST_BYTES;
-        requests.set(JAVA_LONG, request + Aio.TAG, slot);
-        requests.set(JAVA_INT, request + Aio.READ_FLAGS, Aio.RWF_NOWAIT);
-        requests.set(JAVA_SHORT, request + Aio.OPCODE, Aio.PREAD);
-        requests.set(JAVA_INT, request + Aio.DESCRIPTOR, descriptor);
-        requests.set(JAVA_LONG, request + Aio.ADDRESS, bytes(slot, 0, length).address());
-        requests.set(JAVA_LONG, request + Aio.LENGTH, length);
-        requests.set(JAVA_LONG, request + Aio.OFFSET, at);
-        requests.set(JAVA_INT, request + Aio.FLAGS, Aio.IOCB_FLAG_RESFD);
-        requests.set(JAVA_INT, request + Aio.EVENT_DESCRIPTOR, eventDescriptor);
+        context.prepare(slot, slot, AioContext.PREAD, descriptor, bytes(slot, 0, length), at);
     }
 
     /**
@@ -75,20 +59,15 @@ final class SignallingQueue {
      * file system's metadata.
      */
     int submit(List<Integer> slots) {
-        for (int i = 0; i < slots.size(); i++) {
-            pointers.setAtIndex(
-                    JAVA_LONG, i, requests.address() + (long) slots.get(i) * Aio.REQUEST_BYTES);
-        }
-        return (int) Math.max(0, Aio.SUBMIT.with(context, slots.size(), pointers.address(), 0, 0));
+        return context.submit(slots.size(), slots::get);
     }
 
-    /** Reports all reads that have ended, without waiting. */
-    void collect(Listener listener) {
-        long ended = Aio.GET_EVENTS.with(context, 0, SLOTS, events.address(), noTimeout.address());
-        for (long event = 0; event < ended * Aio.EVENT_BYTES; event += Aio.EVENT_BYTES) {
-            listener.ended(
-                    (int) events.get(JAVA_LONG, event + Aio.TAG),
-                    events.get(JAVA_LONG, event + Aio.RESULT));
+    /** Reports all reads that have ended, with their slots as tags. It does not wait. */
+    void collect(AioContext.Listener listener) {
+        try {
+            int _ = context.collect(0, listener);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -96,7 +75,7 @@ final class SignallingQueue {
      * Waits for the reads in flight, and frees the memory unless the kernel may still write to it.
      */
     void close() {
-        if (Aio.DESTROY.with(context, 0, 0, 0, 0) == 0) {
+        if (context.destroy()) {
             arena.close();
         }
         NativeFile.close(eventDescriptor);

@@ -11,16 +11,6 @@ interface WriteQueue extends AutoCloseable {
     /** The maximum number of writes in flight. */
     int DEPTH = 64;
 
-    /** Receives completions. */
-    interface Listener {
-        /**
-         * Called when the write at offset {@code at} has completed.
-         *
-         * @param written the number of bytes written, or a negative number on failure
-         */
-        void ended(long at, long written);
-    }
-
     /** Returns the required alignment of write offsets, in bytes. */
     default int alignment() {
         return 1;
@@ -33,9 +23,10 @@ interface WriteQueue extends AutoCloseable {
     boolean extend(long at, long length);
 
     /**
-     * Reports completed writes. With {@code wait}, blocks until one completes or a signal arrives.
+     * Reports completed writes, each with its offset as the tag. With {@code wait}, blocks until
+     * one completes or a signal arrives.
      */
-    void collect(boolean wait, Listener listener) throws IOException;
+    void collect(boolean wait, AioContext.Listener listener) throws IOException;
 
     /** Waits for all writes in flight, then closes the queue. */
     @Override

@@ -43,7 +43,7 @@ final class DirectWriterTest implements WriteQueue {
     }
 
     @Override
-    public void collect(boolean wait, Listener listener) {
+    public void collect(boolean wait, AioContext.Listener listener) {
         if (wait || refusesAtOnce) {
             now += diskNanos;
             long at = queued.removeLast();
