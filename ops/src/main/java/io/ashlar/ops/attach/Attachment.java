@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nbd.protocol.ExportFlags;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -31,9 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class Attachment implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Attachment.class);
-
-    private static final int READ_ONLY = 1 << 1;
-    private static final int CAN_MULTI_CONN = 1 << 8;
 
     private static final int O_EXCL = 0x80;
     private static final int EBUSY = -16;
@@ -89,16 +87,6 @@ public final class Attachment implements AutoCloseable {
             }
         }
 
-        /** A device that is writable if the server accepts writes. */
-        public Wish(
-                String volume,
-                NbdDevice device,
-                int links,
-                Duration requestLimit,
-                Duration deadLimit) {
-            this(volume, device, links, requestLimit, deadLimit, false);
-        }
-
         private String identity(NbdHandshake.Export export) {
             return DeviceSettings.identity(volume, export.volume());
         }
@@ -107,7 +95,7 @@ public final class Attachment implements AutoCloseable {
             return new DeviceSettings(
                     identity(export),
                     export.bytes(),
-                    export.flags() | (readOnly ? READ_ONLY : 0),
+                    export.flags() | (readOnly ? ExportFlags.READ_ONLY : 0),
                     requestLimit,
                     deadLimit);
         }
@@ -174,7 +162,7 @@ public final class Attachment implements AutoCloseable {
 
     /** Hands the connections to the driver. Returns whether the device was already attached. */
     private boolean connect(List<NativeSocket> links) {
-        if (wish.links() > 1 && (attached.flags() & CAN_MULTI_CONN) == 0) {
+        if (wish.links() > 1 && (attached.flags() & ExportFlags.CAN_MULTI_CONN) == 0) {
             throw new StorageException(
                     ErrorCode.INVALID, first + " allows only one connection per client");
         }
@@ -187,12 +175,8 @@ public final class Attachment implements AutoCloseable {
                                     wish.volume(),
                                     NbdHandshake::declareNewClient)));
         }
-        NbdDriver.Answer answer =
-                driver.attach(
-                        wish.device(),
-                        wish.settings(attached),
-                        links.stream().map(NativeSocket::descriptor).toList());
-        if (answer == NbdDriver.Answer.DONE) {
+        List<Integer> descriptors = links.stream().map(NativeSocket::descriptor).toList();
+        if (driver.attach(wish.device(), wish.settings(attached), descriptors)) {
             return false;
         }
         String identity = wish.device().identity().orElse("an unknown backend");
@@ -220,12 +204,7 @@ public final class Attachment implements AutoCloseable {
         return takenOver;
     }
 
-    /** Replaces failed connections until the device is detached. */
-    public void keep() {
-        keep(() -> true);
-    }
-
-    /** Like {@link #keep()}, but also returns once {@code needed} is false. */
+    /** Replaces failed connections until the device is detached, or {@code needed} is false. */
     public void keep(BooleanSupplier needed) {
         boolean attached = true;
         while (attached && needed.getAsBoolean()) {
@@ -278,7 +257,7 @@ public final class Attachment implements AutoCloseable {
     /** Returns whether the device is still attached. */
     private boolean resize() {
         policy.resized();
-        if (driver.resize(wish.device(), wish.settings(attached)) != NbdDriver.Answer.DONE) {
+        if (!driver.resize(wish.device(), wish.settings(attached))) {
             return false;
         }
         LOG.info("{} has {} bytes now", wish.device(), attached.bytes());
@@ -295,9 +274,7 @@ public final class Attachment implements AutoCloseable {
     }
 
     private boolean offer(HostPort server, NativeSocket socket) {
-        NbdDriver.Answer answer =
-                driver.offer(wish.device(), wish.settings(attached), socket.descriptor());
-        if (answer != NbdDriver.Answer.DONE) {
+        if (!driver.offer(wish.device(), wish.settings(attached), socket.descriptor())) {
             return false;
         }
         if (socket.hasSendTimeout()) { // the driver has taken it

@@ -177,18 +177,9 @@ public final class BulkClient implements AutoCloseable {
         }
     }
 
-    /**
-     * The block status of a range of at most 2 GiB. Each context has at least one run; the runs may
-     * cover only the start of the range.
-     */
-    public List<List<Run>> status(long offset, int length) {
-        return status(offset, (long) length);
-    }
 
-    /** Like {@link #status(long, int)}, for a range of any length. */
-    public List<List<Run>> status(long offset, long length) {
-        return call(current -> current.status(offset, length));
-    }
+/** The block status of a range. Each context has at least one run; the runs may cover only the start of the range. */
+public List<List<Run>> status(long offset, long length) { return call(current -> current.status(offset, length)); }
 
     /** Closes the connection. Requests in flight fail. */
     @Override

@@ -1,5 +1,10 @@
 package io.ashlar.ops.attach;
 
+import io.ashlar.dataplane.nbd.protocol.ExportReply;
+import io.ashlar.dataplane.nbd.protocol.Magic;
+import io.ashlar.dataplane.nbd.protocol.Replies;
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -27,52 +32,23 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class BulkConnection implements AutoCloseable {
 
-    /** The maximum length of a read or write. */
-    private static final int MAX_PAYLOAD_BYTES = 32 << 20;
 
-    private static final int REQUEST = 0x25609513;
-    private static final int SIMPLE_REPLY = 0x67446698;
-    private static final int CHUNK = 0x668e33ef;
-    private static final int REQUEST_BYTES = 28;
-    private static final int EXTENDED_REQUEST = 0x21e41c71;
-    private static final int EXTENDED_CHUNK = 0x6e8a278c;
-    private static final int EXTENDED_REQUEST_BYTES = 32;
 
-    private static final short READ = 0;
-    private static final short WRITE = 1;
-    private static final short DISCONNECT = 2;
-    private static final short FLUSH = 3;
-    private static final short WRITE_ZEROES = 6;
-    private static final short BLOCK_STATUS = 7;
 
-    private static final short FUA = 1;
-    private static final int DONE = 1;
-    private static final int OFFSET_DATA = 1;
-    private static final int OFFSET_HOLE = 2;
-    private static final int STATUS = 5;
-    private static final int EXTENDED_STATUS = 6;
     private static final int ERROR_BIT = 0x8000;
 
     private static final int ENOSPC = 28;
     private static final int ESHUTDOWN = 108;
 
-    /** The forms of replies that a handshake can negotiate. */
-    enum Replies {
-        SIMPLE,
-        STRUCTURED,
-        EXTENDED
-    }
 
     /**
      * The other end, by its name in messages. {@code reset} ends the connection without blocking.
      */
     record Peer(String name, Transport wire, Runnable reset) {}
 
-    /** The result of a handshake, with the ids of the selected metadata contexts. */
-    record Negotiated(NbdHandshake.Export export, List<Integer> contexts, Replies replies) {}
 
     private final Peer peer;
-    private final boolean simple;
+    private final Dialect dialect;
     private final Transport wire;
     private final NbdHandshake.Export export;
     private final List<Integer> contexts;
@@ -110,22 +86,11 @@ final class BulkConnection implements AutoCloseable {
         }
     }
 
-    private BulkConnection(Peer peer, Negotiated negotiated, Duration timeout) {
-        this.peer = peer;
-        this.wire = peer.wire;
-        this.export = negotiated.export;
-        this.contexts = negotiated.contexts;
-        this.simple = negotiated.replies == Replies.SIMPLE;
-        this.extended = negotiated.replies == Replies.EXTENDED;
-        this.timeout = timeout;
-    }
 
-    /** Takes over a connection after its handshake. */
-    static BulkConnection start(Peer peer, Negotiated negotiated, Duration timeout) {
-        BulkConnection connection = new BulkConnection(peer, negotiated, timeout);
-        Thread.ofVirtual().name("replies of " + peer.name).start(connection::receive);
-        return connection;
-    }
+/** Takes over a connection after its handshake, and starts reading replies.
+ *
+ * @param contexts the ids of the selected metadata contexts */
+BulkConnection(Peer peer, NbdHandshake.Export export, List<Integer> contexts, Dialect dialect, Duration timeout) { this.peer = peer; this.wire = peer.wire; this.export = export; this.contexts = contexts; this.dialect = dialect; this.extended = dialect == Dialect.EXTENDED; this.timeout = timeout; Thread.ofVirtual().name("replies of " + peer.name).start(this::receive); }
 
     static BulkConnection attach(HostPort server, BulkExport export, List<String> contexts) {
         NbdConnector.Connection<SocketWire> connection =
@@ -138,16 +103,7 @@ final class BulkConnection implements AutoCloseable {
             }
             List<Integer> ids =
                     contexts.isEmpty() ? List.of() : handshake.select(export.name(), contexts);
-            Negotiated negotiated =
-                    new Negotiated(
-                            handshake.go(export.name()),
-                            ids,
-                            extended ? Replies.EXTENDED : Replies.STRUCTURED);
-            connection.socket().setTimeout(Duration.ZERO);
-            return start(
-                    new Peer(server.toString(), connection.wire(), connection.socket()::reset),
-                    negotiated,
-                    export.patience());
+            NbdHandshake.Export opened = handshake.go(export.name()); connection.socket().setTimeout(Duration.ZERO); return new BulkConnection(new Peer(server.toString(), connection.wire(), connection.socket()::reset), opened, ids, extended ? Dialect.EXTENDED : Dialect.STRUCTURED, export.patience());
         } catch (StorageException e) {
             connection.close();
             throw e;
@@ -177,12 +133,12 @@ final class BulkConnection implements AutoCloseable {
     /** Reads at an offset in bytes. */
     byte[] read(long offset, int length) {
         Request request = new Request(offset, new byte[length]);
-        return execute(READ, false, length, request, new byte[0], 0, 0).data;
+        return execute(Command.READ, false, length, request, ByteBuffer.allocate(0)).data;
     }
 
     /** Writes a part of an array. */
     void write(long offset, byte[] data, int from, int count, boolean fua) {
-        execute(WRITE, fua, count, new Request(offset, new byte[0]), data, from, count);
+        execute(Command.WRITE, fua, count, new Request(offset, new byte[0]), ByteBuffer.wrap(data, from, count));
     }
 
     /** Zeros a range and frees its space. */
@@ -190,14 +146,14 @@ final class BulkConnection implements AutoCloseable {
         long at = offset;
         while (at < offset + length) {
             int part = (int) Math.min(1 << 30, offset + length - at);
-            execute(WRITE_ZEROES, fua, part, new Request(at, new byte[0]), new byte[0], 0, 0);
+            execute(Command.WRITE_ZEROES, fua, part, new Request(at, new byte[0]), ByteBuffer.allocate(0));
             at += part;
         }
     }
 
     /** Makes all completed writes durable. */
     void flush() {
-        execute(FLUSH, false, 0, new Request(0, new byte[0]), new byte[0], 0, 0);
+        execute(Command.FLUSH, false, 0, new Request(0, new byte[0]), ByteBuffer.allocate(0));
     }
 
     /** The block status of a range's start, with at least one run per context. */
@@ -205,39 +161,35 @@ final class BulkConnection implements AutoCloseable {
         long length = extended ? wanted : Math.min(wanted, 1L << 31);
         Request request = new Request(offset, new byte[0]);
         Map<Integer, List<Run>> runs =
-                execute(BLOCK_STATUS, false, length, request, new byte[0], 0, 0).runs;
+                execute(Command.BLOCK_STATUS, false, length, request, ByteBuffer.allocate(0)).runs;
         if (!runs.keySet().containsAll(contexts)) {
             throw failed("the server's block status reply lacks a requested context");
         }
         return contexts.stream().map(runs::get).toList();
     }
 
-    private byte[] header(short type, boolean fua, long cookie, long offset, long length) {
+    private byte[] header(Command type, boolean fua, long cookie, long offset, long length) {
         ByteBuffer header =
-                ByteBuffer.allocate(extended ? EXTENDED_REQUEST_BYTES : REQUEST_BYTES)
-                        .putInt(extended ? EXTENDED_REQUEST : REQUEST)
-                        .putShort(fua ? FUA : 0)
-                        .putShort(type)
+                ByteBuffer.allocate(dialect.requestBytes())
+                        .putInt(extended ? Magic.EXTENDED_REQUEST : Magic.REQUEST)
+                        .putShort((short) (fua ? Command.FUA : 0)).putShort((short) type.number())
                         .putLong(cookie)
                         .putLong(offset);
         return (extended ? header.putLong(length) : header.putInt((int) length)).array();
     }
 
     private Request execute(
-            short type,
+            Command type,
             boolean fua,
             long length,
-            Request request,
-            byte[] data,
-            int from,
-            int count) {
+            Request request, ByteBuffer data) {
         long cookie = cookies.incrementAndGet();
         inFlight.put(cookie, request);
         watch(request, timeout.toNanos());
         byte[] head = header(type, fua, cookie, request.offset, length);
         sending.lock();
         try {
-            wire.sendAll(ByteBuffer.wrap(head), ByteBuffer.wrap(data, from, count));
+            wire.sendAll(ByteBuffer.wrap(head), data);
         } catch (StorageException e) {
             abort(e);
         } finally {
@@ -299,20 +251,20 @@ final class BulkConnection implements AutoCloseable {
 
     private void receiveOne() {
         int magic = ByteBuffer.wrap(wire.receive(4)).getInt();
-        if (magic == SIMPLE_REPLY) {
+        if (magic == Magic.SIMPLE_REPLY) {
             ByteBuffer reply = ByteBuffer.wrap(wire.receive(12));
             int error = reply.getInt();
             long cookie = reply.getLong();
             Request request = request(cookie);
             if (error != 0) {
                 request.error = Optional.of(refused(error, ""));
-            } else if (simple) {
+            } else if (dialect == Dialect.SIMPLE) {
                 wire.receiveAll(ByteBuffer.wrap(request.data));
                 request.covered.set(0, request.data.length);
             }
             inFlight.remove(cookie);
             request.end();
-        } else if (magic == (extended ? EXTENDED_CHUNK : CHUNK)) {
+        } else if (magic == (extended ? Magic.EXTENDED_REPLY : Magic.STRUCTURED_REPLY)) {
             ByteBuffer head = ByteBuffer.wrap(wire.receive(extended ? 28 : 16));
             int flags = head.getShort();
             int type = Short.toUnsignedInt(head.getShort());
@@ -323,7 +275,7 @@ final class BulkConnection implements AutoCloseable {
                     request,
                     type,
                     extended ? Math.clamp(head.getLong(20), -1, Integer.MAX_VALUE) : head.getInt());
-            if ((flags & DONE) != 0) {
+            if ((flags & Replies.DONE) != 0) {
                 inFlight.remove(cookie);
                 request.end();
             }
@@ -341,13 +293,13 @@ final class BulkConnection implements AutoCloseable {
     }
 
     private void take(Request request, int type, int length) {
-        if (type == OFFSET_DATA && length > 8) {
+        if (type == Replies.OFFSET_DATA && length > 8) {
             int at = within(request, ByteBuffer.wrap(wire.receive(8)).getLong(), length - 8);
             wire.receiveAll(ByteBuffer.wrap(request.data, at, length - 8));
-        } else if (type == OFFSET_HOLE && length == 12) {
+        } else if (type == Replies.OFFSET_HOLE && length == 12) {
             ByteBuffer hole = ByteBuffer.wrap(wire.receive(12));
             within(request, hole.getLong(), hole.getInt()); // the array is already zeroed
-        } else if (length < 0 || length > MAX_PAYLOAD_BYTES) {
+        } else if (length < 0 || length > ExportReply.MAX_PAYLOAD) {
             throw failed("the server sent an invalid reply length of " + length + " bytes");
         } else {
             take(request, type, ByteBuffer.wrap(wire.receive(length)));
@@ -364,7 +316,7 @@ final class BulkConnection implements AutoCloseable {
     }
 
     private void take(Request request, int type, ByteBuffer payload) {
-        if (type == (extended ? EXTENDED_STATUS : STATUS)) {
+        if (type == (extended ? Replies.BLOCK_STATUS_EXT : Replies.BLOCK_STATUS)) {
             int context = payload.getInt();
             if (extended) {
                 payload.getInt(); // the number of runs
@@ -407,7 +359,7 @@ final class BulkConnection implements AutoCloseable {
         sending.lock();
         try {
             if (broken.isEmpty()) {
-                wire.send(header(DISCONNECT, false, 0, 0, 0));
+                wire.send(header(Command.DISC, false, 0, 0, 0));
             }
         } catch (StorageException e) {
             abort(e); // the connection has already failed

@@ -51,7 +51,12 @@ final class DeviceRequests {
 
     /** An empty reconfiguration, which succeeds only on an attached device. */
     static Attributes probe(NbdDevice device, String identity) {
-        return Attributes.none().with(INDEX, device.index()).with(BACKEND_IDENTIFIER, identity);
+        return of(device).with(BACKEND_IDENTIFIER, identity);
+    }
+
+    /** Only selects a device. */
+    static Attributes of(NbdDevice device) {
+        return Attributes.none().with(INDEX, device.index());
     }
 
     private static Attributes connected(

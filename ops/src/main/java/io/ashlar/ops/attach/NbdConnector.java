@@ -122,11 +122,8 @@ public final class NbdConnector {
             if (tls.isEmpty()) {
                 return new Connection<>(socket, socket);
             }
-            TlsFiles files = tls.get();
-            boolean exempt = handshake.startTls();
-            // An older server with a client authority expects this process to be anonymous.
-            boolean identified = exempt || files.clientTrustManager().isEmpty();
-            return new Connection<>(socket, TlsTransport.start(socket, engine(files, identified)));
+            handshake.startTls();
+            return new Connection<>(socket, TlsTransport.start(socket, engine(tls.get())));
         } catch (StorageException e) {
             socket.close();
             throw e;
@@ -134,16 +131,14 @@ public final class NbdConnector {
     }
 
     /** Each connection has its own context, so it uses the current files and resumes no session. */
-    private static SSLEngine engine(TlsFiles files, boolean identified) {
+    private static SSLEngine engine(TlsFiles files) {
         SslContextBuilder builder =
                 SslContextBuilder.forClient()
                         .sslProvider(TlsProvider.of(files.keyManager()))
                         .protocols("TLSv1.3")
                         .endpointIdentificationAlgorithm(null)
-                        .trustManager(files.trustManager());
-        if (identified) {
-            builder.keyManager(files.keyManager());
-        }
+                        .trustManager(files.trustManager())
+                        .keyManager(files.keyManager());
         try {
             return builder.build().newEngine(ByteBufAllocator.DEFAULT);
         } catch (SSLException e) {

@@ -11,15 +11,6 @@ import java.util.List;
  */
 final class NbdDriver implements AutoCloseable {
 
-    /** The result of a request for a device. */
-    enum Answer {
-        DONE,
-        /** The device is already attached. */
-        IN_USE,
-        /** The device is not attached. */
-        NOT_ATTACHED
-    }
-
     private static final int CONTROL_FAMILY = 16;
     private static final int GET_FAMILY = 3;
     private static final int FAMILY_ID = 1;
@@ -92,28 +83,32 @@ final class NbdDriver implements AutoCloseable {
         return new NbdDriver(requests, notifications, known.number(FAMILY_ID).orElseThrow());
     }
 
-    /** Attaches a device, using sockets that have completed the NBD handshake. */
-    Answer attach(NbdDevice device, DeviceSettings settings, List<Integer> sockets) {
-        Attributes what = DeviceRequests.attach(device, settings, sockets);
-        int error = requests.request(family, CONNECT, what).error();
-        if (error == EBUSY) {
-            return Answer.IN_USE;
-        }
-        check(error, "attach " + device);
-        return Answer.DONE;
+    /**
+     * Attaches a device, using sockets that have completed the NBD handshake. Returns false if it
+     * is attached already.
+     */
+    boolean attach(NbdDevice device, DeviceSettings settings, List<Integer> sockets) {
+        return succeeds(
+                CONNECT,
+                DeviceRequests.attach(device, settings, sockets),
+                EBUSY,
+                "attach " + device);
     }
 
     /**
-     * Offers a replacement for a dead connection. The driver also answers DONE if no connection is
-     * dead, and then does not take the socket.
+     * Offers a replacement for a dead connection. Returns false if the device is not attached. If
+     * no connection is dead, the driver does not take the socket.
      */
-    Answer offer(NbdDevice device, DeviceSettings settings, int socket) {
+    boolean offer(NbdDevice device, DeviceSettings settings, int socket) {
         return reconfigure(
                 DeviceRequests.offer(device, settings, socket), "add a connection to " + device);
     }
 
-    /** Resizes a device. Blocks until all requests in flight have completed. */
-    Answer resize(NbdDevice device, DeviceSettings settings) {
+    /**
+     * Resizes a device. Blocks until all requests in flight have completed. Returns false if it is
+     * not attached.
+     */
+    boolean resize(NbdDevice device, DeviceSettings settings) {
         return reconfigure(DeviceRequests.resize(device, settings), "resize " + device);
     }
 
@@ -122,37 +117,33 @@ final class NbdDriver implements AutoCloseable {
      * detached but is still open.
      */
     boolean isConfigured(NbdDevice device, String identity) {
-        return reconfigure(DeviceRequests.probe(device, identity), "query " + device)
-                == Answer.DONE;
+        return reconfigure(DeviceRequests.probe(device, identity), "query " + device);
     }
 
-    private Answer reconfigure(Attributes what, String purpose) {
-        int error = requests.request(family, RECONFIGURE, what).error();
-        if (error == EINVAL) {
-            return Answer.NOT_ATTACHED;
+    /** Returns false if the device is not attached. */
+    private boolean reconfigure(Attributes what, String purpose) {
+        return succeeds(RECONFIGURE, what, EINVAL, purpose);
+    }
+
+    /** Sends a request. Returns false after the error {@code expected}, and throws any other. */
+    private boolean succeeds(int command, Attributes what, int expected, String purpose) {
+        int error = requests.request(family, command, what).error();
+        if (error != expected) {
+            check(error, purpose);
         }
-        check(error, purpose);
-        return Answer.DONE;
+        return error != expected;
     }
 
     /** Disconnects a device. Waiting requests fail. */
     void detach(NbdDevice device) {
         check(
-                requests.request(
-                                family,
-                                DISCONNECT,
-                                Attributes.none().with(DeviceRequests.INDEX, device.index()))
-                        .error(),
+                requests.request(family, DISCONNECT, DeviceRequests.of(device)).error(),
                 "detach " + device);
     }
 
     /** Whether the device is attached, or was detached but is still open. */
     boolean attached(NbdDevice device) {
-        Netlink.Outcome outcome =
-                requests.request(
-                        family,
-                        STATUS,
-                        Attributes.none().with(DeviceRequests.INDEX, device.index()));
+        Netlink.Outcome outcome = requests.request(family, STATUS, DeviceRequests.of(device));
         check(outcome.error(), "query " + device);
         return outcome.answers().stream()
                 .flatMap(answer -> answer.attributes().nested(DEVICE_LIST).each().stream())

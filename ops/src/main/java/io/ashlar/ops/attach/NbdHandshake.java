@@ -3,6 +3,10 @@ package io.ashlar.ops.attach;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nbd.protocol.ExportReply;
+import io.ashlar.dataplane.nbd.protocol.Magic;
+import io.ashlar.dataplane.nbd.protocol.OptionCode;
+import io.ashlar.dataplane.nbd.protocol.OptionReply;
 import io.ashlar.dataplane.nbd.protocol.SourceOffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -56,8 +60,8 @@ final class NbdHandshake {
 
         private Export with(ByteBuffer info) {
             return switch (info.getShort()) {
-                case INFO_EXPORT -> described(info);
-                case INFO_DESCRIPTION -> new Export(bytes, flags, idIn(info));
+                case ExportReply.EXPORT -> described(info);
+                case ExportReply.DESCRIPTION -> new Export(bytes, flags, idIn(info));
                 default -> this;
             };
         }
@@ -79,31 +83,9 @@ final class NbdHandshake {
 
     private static final Pattern DESCRIPTION = Pattern.compile("Ashlar volume (\\d{1,18}) of ");
 
-    private static final long GREETING = 0x4e42444d41474943L;
-    private static final long OPTION = 0x49484156454f5054L;
-    private static final long REPLY = 0x0003e889045565a9L;
-
     private static final int FIXED_NEWSTYLE = 1;
     private static final int NO_ZEROES = 2;
     private static final int FLAGS = FIXED_NEWSTYLE | NO_ZEROES;
-    private static final int EXPORT_NAME = 1;
-    private static final int STARTTLS = 5;
-    private static final int GO = 7;
-    private static final int STRUCTURED_REPLY = 8;
-    private static final int SET_META_CONTEXT = 10;
-    private static final int EXTENDED_HEADERS = 11;
-    private static final int NEW_CLIENT = 0x41534801;
-    private static final int CLIENTS_ENDED = 0x41534802;
-    private static final int CLUSTER_STARTTLS = 0x41534803;
-    private static final int SERVE_SOURCE = 0x41534804;
-
-    private static final int ACK = 1;
-    private static final int INFO = 3;
-    private static final int META_CONTEXT = 4;
-    private static final int ERR_UNSUP = 0x80000001;
-    private static final int ERR_TLS_REQD = 0x80000005;
-    private static final int INFO_EXPORT = 0;
-    private static final int INFO_DESCRIPTION = 2;
 
     private static final int GREETING_BYTES = 18;
     private static final int REPLY_BYTES = 20;
@@ -113,9 +95,9 @@ final class NbdHandshake {
 
     private static final String TLS_REQUIRED = "the server requires TLS; add --tls DIR";
 
-    private final Wire wire;
+    private final Transport wire;
 
-    NbdHandshake(Wire wire) {
+    NbdHandshake(Transport wire) {
         this.wire = wire;
     }
 
@@ -142,7 +124,7 @@ final class NbdHandshake {
     Greeting greet() {
         ByteBuffer greeting = ByteBuffer.wrap(wire.receive(GREETING_BYTES));
         int flags = greeting.getShort(16);
-        if (greeting.getLong() != GREETING || greeting.getLong() != OPTION) {
+        if (greeting.getLong() != Magic.GREETING || greeting.getLong() != Magic.OPTION) {
             throw protocolError("not an NBD server: invalid greeting");
         }
         wire.send(ByteBuffer.allocate(4).putInt(flags & FLAGS).array());
@@ -150,17 +132,9 @@ final class NbdHandshake {
     }
 
     /**
-     * Returns a server's greeting, for a client that continues a handshake after {@link #begin}.
+     * Checks that a client that continues this handshake answers the greeting as {@link #begin}
+     * has.
      */
-    static ByteBuffer greeting() {
-        return ByteBuffer.allocate(GREETING_BYTES)
-                .putLong(GREETING)
-                .putLong(OPTION)
-                .putShort((short) FLAGS)
-                .flip();
-    }
-
-    /** Checks that such a client answers the greeting as {@link #begin} has. */
     static void checkClientFlags(int flags) {
         if (flags != FLAGS) {
             throw protocolError("the client's handshake flags are not supported: " + flags);
@@ -168,54 +142,47 @@ final class NbdHandshake {
     }
 
     /**
-     * Negotiates STARTTLS. The caller then performs the TLS handshake.
-     *
-     * @return whether the server accepts the cluster's certificates; an older one does not
+     * Negotiates STARTTLS as a process of the cluster. The caller then performs the TLS handshake.
      */
-    boolean startTls() {
-        sendOption(CLUSTER_STARTTLS, new byte[0]);
-        if (reply(CLUSTER_STARTTLS).kind == ACK) {
-            return true;
-        }
-        if (!offersTls()) {
+    void startTls() {
+        if (!agrees(OptionCode.CLUSTER_STARTTLS)) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "the server does not offer TLS to NBD clients; see --nbd-tls of 'ashlar"
-                            + " server'");
+                    "the server does not offer TLS to NBD clients; see --nbd-tls of 'ashlar server'");
         }
-        return false;
     }
 
     /** Like {@link #startTls}, with a server that is no part of the cluster. */
     void startStandardTls() {
-        if (!offersTls()) {
+        if (!agrees(OptionCode.STARTTLS)) {
             throw protocolError("the server does not offer TLS");
         }
     }
 
-    private boolean offersTls() {
-        sendOption(STARTTLS, new byte[0]);
-        return reply(STARTTLS).kind == ACK;
+    /** Sends an option without data, and returns whether the server acknowledges it. */
+    private boolean agrees(int option) {
+        return ask(option, new byte[0]).kind == OptionReply.ACK;
+    }
+
+    /** Sends an option, and returns the first reply. */
+    private Reply ask(int option, byte[] data) {
+        sendOption(option, data);
+        return reply(option);
     }
 
     /**
      * Ends the handshake as the runner of a volume's source. The server then sends the requests.
      */
     void serveSource(SourceOffer offer) {
-        sendOption(SERVE_SOURCE, offer.encode());
-        Reply reply = reply(SERVE_SOURCE);
-        if (reply.kind != ACK) {
+        Reply reply = ask(OptionCode.SERVE_SOURCE, offer.encode());
+        if (reply.kind != OptionReply.ACK) {
             throw refused(offer.volume().toString(), reply.kind, reply.payload);
         }
     }
 
-    /**
-     * Declares that this connection's client has no earlier writes. An older server refuses that,
-     * and may report a loss needlessly.
-     */
+    /** Declares that this connection's client has no earlier writes. */
     void declareNewClient() {
-        sendOption(NEW_CLIENT, new byte[0]);
-        var _ = reply(NEW_CLIENT);
+        boolean _ = agrees(OptionCode.NEW_CLIENT);
     }
 
     /**
@@ -223,16 +190,14 @@ final class NbdHandshake {
      * may be reported needlessly.
      */
     void declareClientsEnded(String export) {
-        sendOption(CLIENTS_ENDED, export.getBytes(StandardCharsets.UTF_8));
-        var _ = reply(CLIENTS_ENDED);
+        var _ = ask(OptionCode.CLIENTS_ENDED, export.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
      * Asks for 64-bit lengths, which imply structured replies. Returns whether the server agrees.
      */
     boolean extendedHeaders() {
-        sendOption(EXTENDED_HEADERS, new byte[0]);
-        return reply(EXTENDED_HEADERS).kind == ACK;
+        return agrees(OptionCode.EXTENDED_HEADERS);
     }
 
     void structuredReplies() {
@@ -243,12 +208,11 @@ final class NbdHandshake {
 
     /** Asks for structured replies, and returns whether the server agrees. */
     boolean offersStructuredReplies() {
-        sendOption(STRUCTURED_REPLY, new byte[0]);
-        Reply reply = reply(STRUCTURED_REPLY);
-        if (reply.kind == ERR_TLS_REQD) {
+        Reply reply = ask(OptionCode.STRUCTURED_REPLY, new byte[0]);
+        if (reply.kind == OptionReply.ERR_TLS_REQD) {
             throw new StorageException(ErrorCode.INVALID, TLS_REQUIRED);
         }
-        return reply.kind == ACK;
+        return reply.kind == OptionReply.ACK;
     }
 
     /** Selects one metadata context, and returns its id unless the server lacks it. */
@@ -268,7 +232,7 @@ final class NbdHandshake {
     List<Integer> select(String export, List<String> contexts) {
         Map<String, Integer> ids = new HashMap<>();
         Reply reply = requestContexts(export, contexts, ids);
-        if (reply.kind != ACK) {
+        if (reply.kind != OptionReply.ACK) {
             throw refused(export, reply.kind, reply.payload);
         }
         for (String context : contexts) {
@@ -287,12 +251,12 @@ final class NbdHandshake {
         text(data, export);
         number(data, contexts.size());
         contexts.forEach(context -> text(data, context));
-        sendOption(SET_META_CONTEXT, data.toByteArray());
-        Reply reply = reply(SET_META_CONTEXT);
-        while (reply.kind == META_CONTEXT && reply.payload.remaining() >= Integer.BYTES) {
+        Reply reply = ask(OptionCode.SET_META_CONTEXT, data.toByteArray());
+        while (reply.kind == OptionReply.META_CONTEXT
+                && reply.payload.remaining() >= Integer.BYTES) {
             int id = reply.payload.getInt();
             ids.put(StandardCharsets.UTF_8.decode(reply.payload).toString(), id);
-            reply = reply(SET_META_CONTEXT);
+            reply = reply(OptionCode.SET_META_CONTEXT);
         }
         return reply;
     }
@@ -310,7 +274,7 @@ final class NbdHandshake {
     private void sendOption(int option, byte[] data) {
         wire.send(
                 ByteBuffer.allocate(16 + data.length)
-                        .putLong(OPTION)
+                        .putLong(Magic.OPTION)
                         .putInt(option)
                         .putInt(data.length)
                         .put(data)
@@ -326,7 +290,7 @@ final class NbdHandshake {
         int option = header.getInt();
         int kind = header.getInt();
         int length = header.getInt();
-        if (magic != REPLY || option != asked || length < 0 || length > MAX_PAYLOAD) {
+        if (magic != Magic.OPTION_REPLY || option != asked || length < 0 || length > MAX_PAYLOAD) {
             throw protocolError("the server's reply to option " + asked + " is malformed");
         }
         return new Reply(kind, ByteBuffer.wrap(wire.receive(length)));
@@ -348,7 +312,7 @@ final class NbdHandshake {
         if (opened.isPresent()) {
             return opened.get();
         }
-        sendOption(EXPORT_NAME, export.getBytes(StandardCharsets.UTF_8));
+        sendOption(OptionCode.EXPORT_NAME, export.getBytes(StandardCharsets.UTF_8));
         try {
             byte[] reply = wire.receive(EXPORT_BYTES + (server.padded() ? PADDING_BYTES : 0));
             return new Export(-1, 0, Optional.empty())
@@ -364,21 +328,21 @@ final class NbdHandshake {
     private Optional<Export> goIfSupported(String volume) {
         byte[] name = volume.getBytes(StandardCharsets.UTF_8);
         sendOption(
-                GO,
+                OptionCode.GO,
                 ByteBuffer.allocate(4 + name.length + 4)
                         .putInt(name.length)
                         .put(name)
                         .putShort((short) 1)
-                        .putShort((short) INFO_DESCRIPTION)
+                        .putShort((short) ExportReply.DESCRIPTION)
                         .array());
         Export export = new Export(-1, 0, Optional.empty());
         while (true) {
-            Reply reply = reply(GO);
-            if (reply.kind == ACK && export.bytes() >= 0) {
+            Reply reply = reply(OptionCode.GO);
+            if (reply.kind == OptionReply.ACK && export.bytes() >= 0) {
                 return Optional.of(export);
-            } else if (reply.kind == ERR_UNSUP) {
+            } else if (reply.kind == OptionReply.ERR_UNSUP) {
                 return Optional.empty();
-            } else if (reply.kind == INFO && reply.payload.remaining() >= 2) {
+            } else if (reply.kind == OptionReply.INFO && reply.payload.remaining() >= 2) {
                 export = export.with(reply.payload);
             } else {
                 throw refused(volume, reply.kind, reply.payload);
@@ -387,7 +351,7 @@ final class NbdHandshake {
     }
 
     private static StorageException refused(String volume, int kind, ByteBuffer why) {
-        if (kind == ERR_TLS_REQD) {
+        if (kind == OptionReply.ERR_TLS_REQD) {
             return new StorageException(ErrorCode.INVALID, TLS_REQUIRED);
         }
         String reason = StandardCharsets.UTF_8.decode(why).toString();

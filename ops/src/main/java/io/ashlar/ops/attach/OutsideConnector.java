@@ -3,6 +3,8 @@ package io.ashlar.ops.attach;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nbd.protocol.ContextRequest;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -20,8 +22,6 @@ import javax.net.ssl.SSLException;
  * cluster, and checks the server's name.
  */
 final class OutsideConnector {
-
-    static final String ALLOCATION = "base:allocation";
 
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -50,17 +50,14 @@ final class OutsideConnector {
             boolean structured = server.fixed() && handshake.offersStructuredReplies();
             List<Integer> contexts =
                     structured
-                            ? handshake.selectIfOffered(address.export(), ALLOCATION)
+                            ? handshake.selectIfOffered(address.export(), ContextRequest.ALLOCATION)
                             : List.of();
             NbdHandshake.Export export = handshake.open(address.export(), server);
-            return BulkConnection.start(
+            return new BulkConnection(
                     new BulkConnection.Peer(address.endpoint(), wire, socket::close),
-                    new BulkConnection.Negotiated(
-                            export,
-                            contexts,
-                            structured
-                                    ? BulkConnection.Replies.STRUCTURED
-                                    : BulkConnection.Replies.SIMPLE),
+                    export,
+                    contexts,
+                    structured ? Dialect.STRUCTURED : Dialect.SIMPLE,
                     timeout);
         } catch (StorageException e) {
             wire.close();

@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nbd.protocol.Handshake;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -233,7 +234,7 @@ public final class Relay implements AutoCloseable {
             server.socket().setUserTimeout(timeouts.deadServer());
             LOG.info("{} is connected to {}", export, address);
             if (listener.isOpen()) {
-                client.write(NbdHandshake.greeting());
+                client.write(ByteBuffer.wrap(Handshake.greeting()));
                 copy(
                         client,
                         server,

@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A connection that has completed the NBD handshake and can be handed to the kernel. */
-final class ServerLink implements AutoCloseable {
+record ServerLink(
+        HostPort server,
+        NbdConnector.Connection<NativeSocket> connection,
+        NbdHandshake.Export export)
+        implements AutoCloseable {
 
     /** The timeout for connecting and for the greeting, which a live server sends at once. */
     static final Duration GREETING_TIMEOUT = Duration.ofSeconds(2);
@@ -21,19 +25,6 @@ final class ServerLink implements AutoCloseable {
      * The time after which a server has dropped a client that it cannot reach, and its requests.
      */
     static final Duration FAILOVER_DELAY = Duration.ofSeconds(5);
-
-    private final HostPort server;
-    private final NbdConnector.Connection<NativeSocket> connection;
-    private final NbdHandshake.Export export;
-
-    private ServerLink(
-            HostPort server,
-            NbdConnector.Connection<NativeSocket> connection,
-            NbdHandshake.Export export) {
-        this.server = server;
-        this.connection = connection;
-        this.export = export;
-    }
 
     /**
      * Connects to a server and opens a volume.
@@ -90,18 +81,6 @@ final class ServerLink implements AutoCloseable {
                 ErrorCode.UNAVAILABLE,
                 "no server serves volume '%s' to this machine: %s"
                         .formatted(volume, String.join("; ", failures)));
-    }
-
-    HostPort server() {
-        return server;
-    }
-
-    NbdHandshake.Export export() {
-        return export;
-    }
-
-    NbdConnector.Connection<NativeSocket> connection() {
-        return connection;
     }
 
     @Override

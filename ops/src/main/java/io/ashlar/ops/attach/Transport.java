@@ -3,10 +3,10 @@ package io.ashlar.ops.attach;
 import java.nio.ByteBuffer;
 
 /**
- * A {@link Wire} that transfers heap buffers. One thread may send while another receives. Failures,
- * including the end of the stream, are {@code UNAVAILABLE}.
+ * A blocking byte stream to and from a server, for heap buffers. One thread may send while another
+ * receives. Failures, including the end of the stream, are {@code UNAVAILABLE}.
  */
-interface Transport extends Wire, AutoCloseable {
+interface Transport extends AutoCloseable {
 
     /** Sends all remaining bytes of the buffers. */
     void sendAll(ByteBuffer... buffers);
@@ -26,12 +26,11 @@ interface Transport extends Wire, AutoCloseable {
         }
     }
 
-    @Override
     default void send(byte[] bytes) {
         sendAll(ByteBuffer.wrap(bytes));
     }
 
-    @Override
+    /** Reads exactly {@code count} bytes, and consumes none beyond them. */
     default byte[] receive(int count) {
         byte[] bytes = new byte[count];
         receiveAll(ByteBuffer.wrap(bytes));

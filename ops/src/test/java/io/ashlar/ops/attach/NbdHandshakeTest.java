@@ -2,7 +2,6 @@ package io.ashlar.ops.attach;
 
 import static io.ashlar.ops.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +26,7 @@ class NbdHandshakeTest {
     private static final String ACK = REPLY + "00000001" + "00000000";
 
     /** A fake connection that replays a server's bytes and records the client's. */
-    private static final class Script implements Wire {
+    private static final class Script implements Transport {
 
         private final ByteBuffer server;
         private final ByteArrayOutputStream client = new ByteArrayOutputStream();
@@ -37,16 +36,21 @@ class NbdHandshakeTest {
         }
 
         @Override
-        public void send(byte[] bytes) {
-            client.writeBytes(bytes);
+        public void sendAll(ByteBuffer... buffers) {
+            for (ByteBuffer buffer : buffers) {
+                while (buffer.hasRemaining()) {
+                    client.write(buffer.get());
+                }
+            }
         }
 
         @Override
-        public byte[] receive(int count) {
-            byte[] taken = new byte[count];
-            server.get(taken);
-            return taken;
+        public void receiveSome(ByteBuffer into) {
+            into.put(server.get());
         }
+
+        @Override
+        public void close() {}
     }
 
     private static Export attach(Script script) {
@@ -127,14 +131,10 @@ class NbdHandshakeTest {
     }
 
     @Test
-    void startsTlsWithTheStandardOptionOnAnOlderServer() {
-        Script older =
-                new Script(
-                        "0003e889045565a9" + "41534803" + "80000005" + "00000000",
-                        "0003e889045565a9" + "00000005" + "00000001" + "00000000");
+    void saysThatTheServerOffersNoTls() {
+        Script plain = new Script("0003e889045565a9" + "41534803" + "80000002" + "00000000");
 
-        assertFalse(new NbdHandshake(older).startTls());
-        assertEquals(0, older.server.remaining());
+        assertFails(ErrorCode.INVALID, () -> new NbdHandshake(plain).startTls());
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.nbd.protocol.Handshake;
 import io.ashlar.metadata.model.SourceProgress;
 import io.ashlar.ops.source.SourceSamples;
 import java.io.DataInputStream;
@@ -79,7 +80,10 @@ class NbdImageTest {
     private static void negotiate(Behaviour behaviour, DataInputStream in, DataOutputStream out)
             throws IOException {
         boolean fixed = behaviour != Behaviour.NOT_FIXED;
-        out.write(NbdHandshake.greeting().putShort(16, (short) (fixed ? 3 : 0)).array());
+        out.write(
+                ByteBuffer.wrap(Handshake.greeting())
+                        .putShort(16, (short) (fixed ? 3 : 0))
+                        .array());
         in.readInt();
         while (!fixed || behaviour == Behaviour.WITHOUT_GO) {
             in.readLong();

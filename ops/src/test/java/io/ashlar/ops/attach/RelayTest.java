@@ -100,17 +100,19 @@ class RelayTest {
     private static NbdHandshake handshake(SocketChannel client) {
         NbdHandshake handshake =
                 new NbdHandshake(
-                        new Wire() {
+                        new Transport() {
                             @Override
-                            public void send(byte[] bytes) {
-                                assertDoesNotThrow(() -> client.write(ByteBuffer.wrap(bytes)));
+                            public void sendAll(ByteBuffer... buffers) {
+                                assertDoesNotThrow(() -> client.write(buffers));
                             }
 
                             @Override
-                            public byte[] receive(int count) {
-                                return assertDoesNotThrow(
-                                        () -> Channels.newInputStream(client).readNBytes(count));
+                            public void receiveSome(ByteBuffer into) {
+                                assertTrue(assertDoesNotThrow(() -> client.read(into)) > 0);
                             }
+
+                            @Override
+                            public void close() {}
                         });
         handshake.begin();
         return handshake;

@@ -1,16 +1,16 @@
 package io.ashlar.dataplane.nbd.protocol;
 
 /** The transmission flags (NBD_FLAG_*), which announce an export's features in the handshake. */
-final class ExportFlags {
+public final class ExportFlags {
 
     static final int HAS_FLAGS = 1;
-    static final int READ_ONLY = 1 << 1;
+    public static final int READ_ONLY = 1 << 1;
     static final int SEND_FLUSH = 1 << 2;
     static final int SEND_FUA = 1 << 3;
     static final int SEND_TRIM = 1 << 5;
     static final int SEND_WRITE_ZEROES = 1 << 6;
     static final int SEND_DF = 1 << 7;
-    static final int CAN_MULTI_CONN = 1 << 8;
+    public static final int CAN_MULTI_CONN = 1 << 8;
     static final int SEND_CACHE = 1 << 10;
     static final int SEND_FAST_ZERO = 1 << 11;
     static final int BLOCK_STATUS_PAYLOAD = 1 << 12;

@@ -10,10 +10,10 @@ import java.util.Set;
 public final class ExportReply {
 
     /** The information types (NBD_INFO_*). */
-    static final int EXPORT = 0;
+    public static final int EXPORT = 0;
 
     static final int NAME = 1;
-    static final int DESCRIPTION = 2;
+    public static final int DESCRIPTION = 2;
     static final int BLOCK_SIZE = 3;
 
     static final int MIN_BLOCK = 1;

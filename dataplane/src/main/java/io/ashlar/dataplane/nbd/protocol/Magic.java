@@ -4,10 +4,10 @@ package io.ashlar.dataplane.nbd.protocol;
 public final class Magic {
 
     /** ASCII NBDMAGIC: the first thing a server sends. */
-    static final long GREETING = 0x4e42444d41474943L;
+    public static final long GREETING = 0x4e42444d41474943L;
 
     /** ASCII IHAVEOPT: newstyle, and the start of every option. */
-    static final long OPTION = 0x49484156454f5054L;
+    public static final long OPTION = 0x49484156454f5054L;
 
     /** The start of every reply to an option. */
     public static final long OPTION_REPLY = 0x0003e889045565a9L;

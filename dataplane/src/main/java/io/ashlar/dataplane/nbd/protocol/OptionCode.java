@@ -7,7 +7,7 @@ package io.ashlar.dataplane.nbd.protocol;
 public final class OptionCode {
 
     public static final int EXPORT_NAME = 1;
-    static final int ABORT = 2;
+    public static final int ABORT = 2;
     public static final int LIST = 3;
     public static final int STARTTLS = 5;
     public static final int INFO = 6;
@@ -21,22 +21,22 @@ public final class OptionCode {
      * Ashlar's own option: the client of this connection has no earlier writes (nbd.md, "New
      * clients").
      */
-    static final int NEW_CLIENT = 0x41534801;
+    public static final int NEW_CLIENT = 0x41534801;
 
     /** Ashlar's own option: all earlier clients of the export that it names have ended. */
-    static final int CLIENTS_ENDED = 0x41534802;
+    public static final int CLIENTS_ENDED = 0x41534802;
 
     /**
      * Ashlar's own option: STARTTLS by a process of the cluster (nbd.md, "The cluster's own
      * clients").
      */
-    static final int CLUSTER_STARTTLS = 0x41534803;
+    public static final int CLUSTER_STARTTLS = 0x41534803;
 
     /**
      * Ashlar's own option: the client is the runner of a volume's external source, and answers the
      * server's requests from now on (external-sources.md).
      */
-    static final int SERVE_SOURCE = 0x41534804;
+    public static final int SERVE_SOURCE = 0x41534804;
 
     private OptionCode() {}
 }

@@ -15,17 +15,17 @@ public final class OptionReply {
     /** NBD_REP_*: the kinds of replies. */
     public static final int ACK = 1;
 
-    static final int SERVER = 2;
+    public static final int SERVER = 2;
     public static final int INFO = 3;
-    static final int META_CONTEXT = 4;
+    public static final int META_CONTEXT = 4;
     public static final int ERR_UNSUP = 0x80000001;
-    static final int ERR_POLICY = 0x80000002;
-    static final int ERR_INVALID = 0x80000003;
-    static final int ERR_TLS_REQD = 0x80000005;
-    static final int ERR_UNKNOWN = 0x80000006;
-    static final int ERR_SHUTDOWN = 0x80000007;
-    static final int ERR_TOO_BIG = 0x80000009;
-    static final int ERR_EXT_HEADER_REQD = 0x8000000a;
+    public static final int ERR_POLICY = 0x80000002;
+    public static final int ERR_INVALID = 0x80000003;
+    public static final int ERR_TLS_REQD = 0x80000005;
+    public static final int ERR_UNKNOWN = 0x80000006;
+    public static final int ERR_SHUTDOWN = 0x80000007;
+    public static final int ERR_TOO_BIG = 0x80000009;
+    public static final int ERR_EXT_HEADER_REQD = 0x8000000a;
 
     private static final int HEADER_BYTES = 20;
 

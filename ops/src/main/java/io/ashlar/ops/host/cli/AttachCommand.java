@@ -110,7 +110,7 @@ public final class AttachCommand implements Runnable {
                             connections,
                             attachment.takenOver()));
             ServiceManager.ready();
-            attachment.keep();
+            attachment.keep(() -> true);
             session.print(new DoneReport("detached", device.toString()));
         }
     }
@@ -136,8 +136,9 @@ public final class AttachCommand implements Runnable {
     }
 
     private Attachment.Wish request() {
-        return Arguments.checked(
-                () -> new Attachment.Wish(volume, device, connections, timeout, deadTimeout));
+        return Arguments.checked(() ->
+                new Attachment.Wish(
+                        volume, device, connections, timeout, deadTimeout, /* readOnly= */ false));
     }
 
     private List<HostPort> addresses() {
