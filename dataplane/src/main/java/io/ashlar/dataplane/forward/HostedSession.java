@@ -110,26 +110,17 @@ final class HostedSession implements AttachBarrier.Participant {
             return;
         }
         attaching = true;
-        served.attach(
-                volume,
-                link.peer().server(),
-                new Reply<>() {
-                    @Override
-                    public void done(Route opened) {
-                        attaching = false;
-                        attached(opened);
-                    }
+        served.attach(volume, link.peer().server(), Reply.of(this::attached, this::refused));
+    }
 
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        attaching = false;
-                        say(0, new ForwardReply.Refused(code, message));
-                        end(() -> {});
-                    }
-                });
+    private void refused(ErrorCode code, String message) {
+        attaching = false;
+        say(0, new ForwardReply.Refused(code, message));
+        end(() -> {});
     }
 
     private void attached(Route opened) {
+        attaching = false;
         if (over) {
             opened.volume().detach();
             finishIfQuiet();
@@ -278,24 +269,16 @@ final class HostedSession implements AttachBarrier.Participant {
         open--;
         arriving++;
         to.arrive(
-                new Reply<>() {
-                    @Override
-                    public void done(Done done) {
-                        answer(new ForwardReply.Done(id));
-                    }
+                Reply.of(
+                        _ -> arrived(new ForwardReply.Done(id)),
+                        (code, message) -> arrived(new ForwardReply.Failed(id, code, message))));
+    }
 
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        answer(new ForwardReply.Failed(id, code, message));
-                    }
-
-                    private void answer(ForwardReply reply) {
-                        arriving--;
-                        if (!over) {
-                            sendReply(reply);
-                        }
-                    }
-                });
+    private void arrived(ForwardReply reply) {
+        arriving--;
+        if (!over) {
+            sendReply(reply);
+        }
     }
 
     private static ForwardReply data(long id, long offset, byte[] got) {
@@ -363,11 +346,6 @@ final class HostedSession implements AttachBarrier.Participant {
     }
 
     private void say(long epoch, ForwardReply reply) {
-        FromHolder message = new FromHolder(volume, epoch, number, reply);
-        if (link.loop().inEventLoop()) {
-            link.send(message);
-        } else {
-            link.loop().execute(() -> link.send(message));
-        }
+        link.post(new FromHolder(volume, epoch, number, reply));
     }
 }

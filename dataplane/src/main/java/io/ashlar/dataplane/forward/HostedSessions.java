@@ -21,13 +21,11 @@ public final class HostedSessions {
     /** The volumes that this server coordinates. */
     public interface Served {
 
-        /** Attaches if this server serves the volume or can acquire its lease at once. */
-        void attach(VolumeId volume, Reply<Route> reply);
-
-        /** Attaches for the clients of the server {@code through}. */
-        default void attach(VolumeId volume, ServerId through, Reply<Route> reply) {
-            attach(volume, reply);
-        }
+        /**
+         * Attaches for the clients of the server {@code through}, if this server serves the volume
+         * or can acquire its lease at once.
+         */
+        void attach(VolumeId volume, ServerId through, Reply<Route> reply);
 
         /** Drops this server's own clients of the volume that have disconnected. */
         void callRoll(VolumeId volume);

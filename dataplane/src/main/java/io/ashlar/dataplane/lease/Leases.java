@@ -219,11 +219,6 @@ public final class Leases {
     private final class Served implements HostedSessions.Served {
 
         @Override
-        public void attach(VolumeId volume, Reply<Route> reply) {
-            host(volume).attach(reply);
-        }
-
-        @Override
         public void attach(VolumeId volume, ServerId through, Reply<Route> reply) {
             // A volume that this server does not know yet is taken over like any other. That is how
             // the successor in a handover starts.

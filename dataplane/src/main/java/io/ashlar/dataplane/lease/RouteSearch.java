@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * Finds a client's route to a volume. The route is local if this server holds or can acquire the
@@ -210,11 +211,12 @@ final class RouteSearch {
      * Handles a route whose epoch does not admit the client. It reads the metadata to check whether
      * that epoch's list of publications is outdated.
      */
-    private void notAdmitted(FailureHandler onFailure) {
+    private void notAdmitted(BiConsumer<ErrorCode, String> onFailure) {
         context.read(host.id(), view -> checkPublication(view, onFailure));
     }
 
-    private void checkPublication(Optional<VolumeView> view, FailureHandler onFailure) {
+    private void checkPublication(
+            Optional<VolumeView> view, BiConsumer<ErrorCode, String> onFailure) {
         String text = "volume '" + host.name() + "' is published to another node";
         if (view.map(now -> Admission.of(now.volume().publications()))
                 .filter(now -> now.refuses(publication))
@@ -223,33 +225,22 @@ final class RouteSearch {
             return;
         }
         view.ifPresent(host::behind);
-        onFailure.failed(ErrorCode.CONFLICT, text);
+        onFailure.accept(ErrorCode.CONFLICT, text);
     }
 
-    /** Handles a route that could not be opened. */
-    private interface FailureHandler {
-        void failed(ErrorCode code, String message);
+    private Reply<Route> orElse(BiConsumer<ErrorCode, String> onFailure) {
+        return Reply.of(route -> found(route, onFailure), onFailure);
     }
 
-    private Reply<Route> orElse(FailureHandler onFailure) {
-        return new Reply<>() {
-            @Override
-            public void done(Route route) {
-                if (answered) {
-                    route.volume().detach(); // another route won, or the search timed out
-                } else if (!route.admission().admits(publication)) {
-                    route.volume().detach();
-                    notAdmitted(onFailure);
-                } else {
-                    answered = true;
-                    reply.done(route);
-                }
-            }
-
-            @Override
-            public void failed(ErrorCode why, String text) {
-                onFailure.failed(why, text);
-            }
-        };
+    private void found(Route route, BiConsumer<ErrorCode, String> onFailure) {
+        if (answered) {
+            route.volume().detach(); // another route won, or the search timed out
+        } else if (!route.admission().admits(publication)) {
+            route.volume().detach();
+            notAdmitted(onFailure);
+        } else {
+            answered = true;
+            reply.done(route);
+        }
     }
 }

@@ -185,7 +185,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         mayBeRefused = false;
         boolean expected =
                 (link.isPresent() && !lateRefusal)
-                        ? side.accepts(type) || type == side.beat()
+                        ? side.messages().test(type) || type == side.beat()
                         : (type == side.greeting() || type == FrameType.REFUSAL)
                                 && header.bodyBytes() <= Hello.MAX_BYTES
                                 && header.payloadBytes() == 0;
@@ -300,7 +300,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         if (!open) {
             return;
         }
-        side.encode(message, writer);
+        side.encoder().accept(message, writer);
         heartbeat.used(/* routine= */ writer.type() == FrameType.ASK);
         if (!outbox.add(writer)) {
             endpoint.metrics().overflowed();

@@ -55,32 +55,8 @@ public record LinkConfig(
         }
     }
 
-    /** Returns a copy with another send queue limit. */
-    public LinkConfig withMaxOutboundBytes(int bytes) {
-        return copy().with(LinkConfig::maxOutboundBytes, bytes).build();
-    }
-
-    /** Returns a copy with another hello timeout. */
-    public LinkConfig withHelloTimeout(Duration timeout) {
-        return copy().with(LinkConfig::helloTimeout, timeout).build();
-    }
-
     /** Returns a copy with other TLS contexts, or without TLS. */
     public LinkConfig withTls(Optional<LinkTls> chosen) {
-        return copy().with(LinkConfig::tls, chosen).build();
-    }
-
-    /** Returns a copy with another limit on accepted connections. */
-    public LinkConfig withMaxAccepted(int links) {
-        return copy().with(LinkConfig::maxAccepted, links).build();
-    }
-
-    /** Returns a copy with another heartbeat timeout. */
-    public LinkConfig withSilence(Duration time) {
-        return copy().with(LinkConfig::silence, time).build();
-    }
-
-    private Copy<LinkConfig> copy() {
-        return Copy.of(LinkConfig.class, this);
+        return Copy.of(LinkConfig.class, this).with(LinkConfig::tls, chosen).build();
     }
 }

@@ -28,10 +28,10 @@ public interface LinkHandler<S, R> {
     default void ponged(PeerLink<S> link) {}
 
     /** Called when the hello exchange is complete and messages may be sent. */
-    void up(PeerLink<S> link);
+    default void up(PeerLink<S> link) {}
 
     /** Delivers a message, in the order of sending. Its payload checksums have been verified. */
-    void received(PeerLink<S> link, R message);
+    default void received(PeerLink<S> link, R message) {}
 
     /**
      * Called on the connecting side when an attempt fails before the link is up. The connector
@@ -46,5 +46,5 @@ public interface LinkHandler<S, R> {
      *
      * @param reason a human-readable description
      */
-    void down(PeerLink<S> link, String reason);
+    default void down(PeerLink<S> link, String reason) {}
 }

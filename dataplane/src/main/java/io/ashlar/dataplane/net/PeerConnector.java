@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.net;
 
+import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToPeer;
@@ -14,7 +15,6 @@ import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -38,7 +38,7 @@ public final class PeerConnector implements AutoCloseable {
     private boolean smallPackets;
     private boolean wanted;
     private Optional<Channel> channel = Optional.empty();
-    private long backoffNanos;
+    private final Backoff backoff;
     private long beganAtNanos;
 
     /**
@@ -71,7 +71,7 @@ public final class PeerConnector implements AutoCloseable {
         this.endpoint = endpoint;
         this.peer = peer;
         this.handler = handler;
-        backoffNanos = endpoint.config().minBackoff().toNanos();
+        backoff = new Backoff(endpoint.config().minBackoff(), endpoint.config().maxBackoff());
     }
 
     /**
@@ -178,17 +178,13 @@ public final class PeerConnector implements AutoCloseable {
         if (!wanted || loop.isShuttingDown()) {
             return;
         }
-        long min = endpoint.config().minBackoff().toNanos();
-        long max = endpoint.config().maxBackoff().toNanos();
+
         // If the attempt or link lasted longer than the longest backoff, attempts are already far
         // enough apart, so reset the backoff.
-        if (System.nanoTime() - beganAtNanos > max) {
-            backoffNanos = min;
+        if (System.nanoTime() - beganAtNanos > endpoint.config().maxBackoff().toNanos()) {
+            backoff.reset();
         }
-        // Half of the delay is random, so that not all links hit a restarted server at once.
-        long pause = backoffNanos / 2 + ThreadLocalRandom.current().nextLong(backoffNanos / 2 + 1);
-        backoffNanos = Math.min(2 * backoffNanos, max);
-        var _ = loop.schedule(this::retry, pause, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(this::retry, backoff.next().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void retry() {

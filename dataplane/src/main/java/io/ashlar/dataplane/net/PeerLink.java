@@ -5,8 +5,8 @@ import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.channel.EventLoop;
 
 /**
- * A connection to another server that has completed the hello exchange. All methods must be called
- * on its {@link #loop()}.
+ * A connection to another server that has completed the hello exchange. All methods but {@link
+ * #post} must be called on its {@link #loop()}.
  *
  * @param <S> the type of the messages that this side sends: {@code ToPeer} if it opened the
  *     connection, {@code FromPeer} if it accepted it
@@ -31,6 +31,15 @@ public interface PeerLink<S> {
      *     WireCodec}); the link stays up
      */
     void send(S message);
+
+    /** Like {@link #send}, but may be called on any thread. */
+    default void post(S message) {
+        if (loop().inEventLoop()) {
+            send(message);
+        } else {
+            loop().execute(() -> send(message));
+        }
+    }
 
     /** Returns how many TCP segments this side has retransmitted; 0 if that is unknown. */
     default long retransmissions() {

@@ -48,7 +48,16 @@ public final class PeerListener implements AutoCloseable {
      */
     private final EventLoopGroup acceptor;
 
-    private PeerListener(
+    /**
+     * Starts listening.
+     *
+     * @param address the listen address; port 0 for any free one
+     * @param loops the loops for links; the listener starts one more with the same transport
+     * @param home maps the shard in a hello, from 0 to 65,534, to one of {@code loops}
+     * @param handler receives the events of all links, each on that link's loop
+     * @throws StorageException {@code IO} if the address cannot be bound
+     */
+    public PeerListener(
             HostPort address,
             Endpoint endpoint,
             EventLoopGroup loops,
@@ -81,24 +90,6 @@ public final class PeerListener implements AutoCloseable {
                     ErrorCode.IO, ListenFailure.text(address, bound.cause()), bound.cause());
         }
         server = bound.channel();
-    }
-
-    /**
-     * Starts listening.
-     *
-     * @param address the listen address; port 0 for any free one
-     * @param loops the loops for links; the listener starts one more with the same transport
-     * @param home maps the shard in a hello, from 0 to 65,534, to one of {@code loops}
-     * @param handler receives the events of all links, each on that link's loop
-     * @throws StorageException {@code IO} if the address cannot be bound
-     */
-    public static PeerListener bind(
-            HostPort address,
-            Endpoint endpoint,
-            EventLoopGroup loops,
-            IntFunction<EventLoop> home,
-            LinkHandler<FromPeer, ToPeer> handler) {
-        return new PeerListener(address, endpoint, loops, home, handler);
     }
 
     /**

@@ -54,7 +54,7 @@ final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
                                     shard.execute(() -> shard.mirrors().received(link, to)));
             case ToHolder to -> {
                 Shard shard = placements.of(to.volume());
-                shard.execute(() -> shard.hostedSessions().received(link, to));
+                shard.execute(() -> shard.leases().hostedSessions().received(link, to));
             }
         }
     }
@@ -71,7 +71,7 @@ final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
         for (Shard shard : shards) {
             shard.execute(() -> {
                 shard.mirrors().closed(link);
-                shard.hostedSessions().closed(link);
+                shard.leases().hostedSessions().closed(link);
             });
         }
     }

@@ -8,8 +8,9 @@ import io.ashlar.common.file.PrivateFiles;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.dataplane.server.control.ServerList;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import java.io.IOException;
 import java.io.Reader;
@@ -81,7 +82,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
     }
 
     private static void refuseKnown(MetadataClient client, ServerId server, Path directory) {
-        for (ServerRow row : ServerList.read(client).servers()) {
+        for (ServerRow row : client.ask(new Query.ListServers(), Answer.Servers.class).servers()) {
             if (row.id().equals(server)) {
                 throw new StorageException(
                         ErrorCode.ALREADY_EXISTS,

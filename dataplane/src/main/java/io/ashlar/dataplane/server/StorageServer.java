@@ -1,5 +1,8 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.metadata.api.Rejections;
+import java.util.Set;
+import io.ashlar.common.time.Polling;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
@@ -137,7 +140,6 @@ public final class StorageServer implements AutoCloseable {
     private static final Duration FIND_UNUSED_LEASES = Duration.ofSeconds(30);
 
     private static final Duration ELECTION_WAIT = Duration.ofSeconds(30);
-    private static final Duration POLL = Duration.ofMillis(50);
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageServer.class);
 
@@ -179,12 +181,7 @@ public final class StorageServer implements AutoCloseable {
         Endpoint endpoint =
                 new Endpoint(
                         new Identity(cluster, config.server(), nonce),
-                        LinkConfig.DEFAULT.withTls(
-                                config.security()
-                                        .tls()
-                                        .map(TlsContexts::links)
-                                        .map(links ->
-                                                links.withPeerName(config.security().peerName()))),
+                        LinkConfig.DEFAULT.withTls(TlsContexts.links(config.security())),
                         new LinkMetrics(metrics.registry()));
         AddressBook addresses = new AddressBook(endpoint);
         MetadataControl control = closing(new MetadataControl(client, self));
@@ -216,7 +213,7 @@ public final class StorageServer implements AutoCloseable {
 
         PeerListener peers =
                 closing(
-                        PeerListener.bind(
+                        new PeerListener(
                                 config.peer(),
                                 endpoint,
                                 loops,
@@ -256,8 +253,8 @@ public final class StorageServer implements AutoCloseable {
         nvmeAddress = target.map(this::advertised);
 
         EventLoop loop = loops.next();
-        BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> dial =
-                (row, handler) -> connect(loop, endpoint, row, handler);
+        ReachabilityCheck.Dialler dial =
+                (row, handler) -> { PeerTarget peer = new PeerTarget(row.id(), row.peerAddress(), 0); PeerConnector connector = new PeerConnector(loop, endpoint, peer, handler); connector.start(); return connector::close; };
         Registration registration =
                 register(
                         client,
@@ -288,7 +285,7 @@ public final class StorageServer implements AutoCloseable {
                     advertisement.run(nvmeAddress);
                 };
         readAddresses.run();
-        ReachabilityCheck reach = closing(new ReachabilityCheck(config.server(), dial::apply));
+        ReachabilityCheck reach = closing(new ReachabilityCheck(config.server(), dial));
         Prober prober =
                 closing(
                         new Prober(
@@ -500,24 +497,19 @@ public final class StorageServer implements AutoCloseable {
         tasks.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::poll);
     }
 
-    /**
-     * Starts a server, and returns when it is registered and accepts clients.
-     *
-     * @param client the metadata client, which the caller must close after closing the server
-     * @throws StorageException if the server cannot start; nothing is left running
-     */
-    public static StorageServer start(ServerConfig config, MetadataClient client, Metrics metrics) {
-        return start(config, client, metrics, 0);
-    }
 
-    /** Like the other method, with {@link MapCacheSizes#locationBytes memory for locations}. */
+    /** Starts a server, and returns when it is registered and accepts clients.
+ *
+ * @param client the metadata client, which the caller must close after closing the server
+ * @param locationBytes see {@link MapCacheSizes#locationBytes}
+ * @throws StorageException if the server cannot start; nothing is left running */
     public static StorageServer start(
             ServerConfig config, MetadataClient client, Metrics metrics, long locationBytes) {
         Deque<AutoCloseable> parts = new ArrayDeque<>();
         try {
             return new StorageServer(config, client, metrics, locationBytes, parts);
         } catch (RuntimeException e) {
-            Closing.all(parts);
+            closeAll(parts);
             throw e;
         }
     }
@@ -529,33 +521,14 @@ public final class StorageServer implements AutoCloseable {
     }
 
     /** Reads the cluster id. Waits up to 30 s, because a new group must first elect a leader. */
-    private static ClusterId clusterOf(MetadataClient client) {
-        long deadline = System.nanoTime() + ELECTION_WAIT.toNanos();
-        while (true) {
-            switch (client.ask(new Query.ShowStatus(true))) {
-                case Answer.Status status -> {
-                    return status.cluster();
-                }
-                case Answer.Rejected rejected -> {
-                    if (rejected.code() != ErrorCode.UNAVAILABLE
-                            || System.nanoTime() - deadline > 0) {
-                        throw new StorageException(rejected.code(), rejected.message());
-                    }
-                    LockSupport.parkNanos(POLL.toNanos());
-                }
-                case Answer other ->
-                        throw new IllegalStateException(
-                                "unexpected answer to ShowStatus: " + other);
-            }
-        }
-    }
+private static ClusterId clusterOf(MetadataClient client) { Polling polling = Polling.quick(); Answer answer; do { answer = client.ask(new Query.ShowStatus(true)); } while (answer instanceof Answer.Rejected rejected && rejected.code() == ErrorCode.UNAVAILABLE && polling.pauseWithin(ELECTION_WAIT)); return Rejections.expect(answer, Answer.Status.class).cluster(); }
 
     private static Registration register(
             MetadataClient client,
             ClusterId cluster,
             Command.RegisterServer command,
             CopyShare copies,
-            BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> dial) {
+            ReachabilityCheck.Dialler dial) {
         if (client.ask(new Query.ShowFeatureLevel()) instanceof Answer.Abilities leader
                 && leader.events() < ClusterVersion.MINIMUM.level()) {
             throw new StorageException(
@@ -600,17 +573,6 @@ public final class StorageServer implements AutoCloseable {
         return replaced.minimalCompletionStage();
     }
 
-    private static Runnable connect(
-            EventLoop loop,
-            Endpoint endpoint,
-            ServerRow row,
-            LinkHandler<ToPeer, FromPeer> handler) {
-        PeerConnector connector =
-                new PeerConnector(
-                        loop, endpoint, new PeerTarget(row.id(), row.peerAddress(), 0), handler);
-        connector.start();
-        return connector::close;
-    }
 
     private <T extends AutoCloseable> T closing(T part) {
         parts.push(part);
@@ -748,6 +710,10 @@ public final class StorageServer implements AutoCloseable {
     /** Steps down from its volumes, syncs its devices, and stops all its threads. */
     @Override
     public synchronized void close() {
-        Closing.all(parts);
+        closeAll(parts);
     }
+
+/** Closes the components in reverse order of creation, even if closing one of them fails. */
+private static void closeAll(Deque<AutoCloseable> parts) { while (!parts.isEmpty()) { AutoCloseable part = parts.pop(); try { part.close(); } catch (Exception e) { // AutoCloseable declares Exception
+LOG.warn("while closing {}", part, e); } } }
 }

@@ -123,16 +123,6 @@ final class Links {
         byServer.clear();
     }
 
-    private static void close(@Nullable AutoCloseable dial, ServerId server) {
-        try {
-            if (dial != null) {
-                dial.close();
-            }
-        } catch (Exception e) { // AutoCloseable declares Exception
-            LOG.warn("while closing the link to {}", server, e);
-        }
-    }
-
     /**
      * Handles a probe: a connection that carries no requests. The hello message and the heartbeats
      * on it show that the remote process is running.
@@ -154,21 +144,15 @@ final class Links {
         public void up(PeerLink<ToPeer> link) {
             heard(link);
         }
-
-        @Override
-        public void received(PeerLink<ToPeer> link, FromPeer message) {}
-
-        @Override
-        public void down(PeerLink<ToPeer> link, String reason) {}
     }
 
     private final class ServerLink implements LinkHandler<ToPeer, FromPeer> {
 
         private final ServerId server;
         private @Nullable PeerLink<ToPeer> link;
-        private @Nullable AutoCloseable dial;
+        private @Nullable Runnable dial;
         private final ProbeDemand demand = new ProbeDemand();
-        private @Nullable AutoCloseable probe;
+        private @Nullable Runnable probe;
 
         /** Whether the link was asked for or has carried a request since the last idle check. */
         private boolean used;
@@ -191,13 +175,17 @@ final class Links {
         void close() {
             closed = true;
             link = null;
-            Links.close(dial, server);
+            if (dial != null) {
+                dial.run();
+            }
             closeProbe();
         }
 
         void closeProbe() {
-            Links.close(probe, server);
-            probe = null;
+            if (probe != null) {
+                probe.run();
+                probe = null;
+            }
         }
 
         @Override
@@ -241,7 +229,7 @@ final class Links {
             }
             switch (message) {
                 case FromMirror reply -> shard.received(reply);
-                case FromHolder reply -> shard.forwarder().received(server, reply);
+                case FromHolder reply -> shard.leases().forwarder().received(server, reply);
             }
         }
 

@@ -140,7 +140,7 @@ public final class MirrorHost {
             reportActivity(hosted, message.request());
             hosted.mirror().received(number(path), message);
         } else if (!(message.request() instanceof MirrorRequest.Fence)) {
-            say(path, notHere(message, "on server " + local.server()));
+            path.send(notHere(message, "on server " + local.server()));
         }
     }
 
@@ -187,7 +187,7 @@ public final class MirrorHost {
         if (device.isEmpty()
                 || !fence.mayCreate()
                 || elsewhere.filter(h -> h.mirror().exists()).isPresent()) {
-            say(path, notHere(message, "on device " + named + " of server " + local.server()));
+            path.send(notHere(message, "on device " + named + " of server " + local.server()));
             return null;
         }
         Port port = new Port(device.get(), message.mirror());
@@ -268,13 +268,6 @@ public final class MirrorHost {
         }
     }
 
-    private void say(ReplyPath path, FromMirror reply) {
-        switch (path) {
-            case ReplyPath.Here here -> here.send(reply);
-            case ReplyPath.Over over -> over.send(reply);
-        }
-    }
-
     /** Connects one mirror's state machine to the clock, its device and the links. */
     private final class Port implements MirrorPort {
 
@@ -295,7 +288,7 @@ public final class MirrorHost {
         public void say(long link, FromMirror reply) {
             ReplyPath path = paths.get(link);
             if (path != null) {
-                MirrorHost.this.say(path, reply);
+                path.send(reply);
             }
         }
 

@@ -10,11 +10,11 @@ import io.netty.channel.EventLoop;
 public interface PeerDialer {
 
     /**
-     * Connects to a server, and reconnects after failures until the returned handle is closed.
+     * Connects to a server, and reconnects after failures until the returned action is run.
      *
      * @param shard the index of the caller's shard, which is sent in the hello message
      * @param loop the loop on which the handler is called
      */
-    AutoCloseable dial(
+    Runnable dial(
             ServerId server, int shard, EventLoop loop, LinkHandler<ToPeer, FromPeer> handler);
 }

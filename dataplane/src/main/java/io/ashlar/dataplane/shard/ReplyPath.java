@@ -7,10 +7,13 @@ import io.ashlar.dataplane.net.PeerLink;
 /** The route of a mirror's replies: the link on which the request arrived, or a local shard. */
 sealed interface ReplyPath {
 
+    void send(FromMirror message);
+
     /** Delivers replies to a shard of this server. */
     record Here(Shard shard) implements ReplyPath {
 
-        void send(FromMirror message) {
+        @Override
+        public void send(FromMirror message) {
             shard.loop().execute(() -> shard.received(message));
         }
     }
@@ -18,12 +21,9 @@ sealed interface ReplyPath {
     /** Sends replies over a link. */
     record Over(PeerLink<FromPeer> link) implements ReplyPath {
 
-        void send(FromMirror message) {
-            if (link.loop().inEventLoop()) {
-                link.send(message);
-            } else {
-                link.loop().execute(() -> link.send(message));
-            }
+        @Override
+        public void send(FromMirror message) {
+            link.post(message);
         }
     }
 }

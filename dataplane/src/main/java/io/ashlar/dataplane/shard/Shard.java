@@ -1,13 +1,10 @@
 package io.ashlar.dataplane.shard;
 
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.Redundancy;
-import io.ashlar.dataplane.forward.Forwarder;
-import io.ashlar.dataplane.forward.HostedSessions;
 import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.dataplane.lease.LeasePort;
 import io.ashlar.dataplane.lease.Leases;
@@ -23,22 +20,18 @@ import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
-import io.ashlar.dataplane.volume.SourceUser;
-import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Origin;
-import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.UnreadableRange;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -46,7 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One event loop and the state that it owns: mirrors, coordinators, snapshot readers and outgoing
- * links. All methods except {@link #execute} and the accessors must be called on the loop.
+ * links. All methods except {@link #execute}, {@link #call} and the accessors must be called on the
+ * loop.
  */
 public final class Shard implements AutoCloseable {
 
@@ -132,6 +126,11 @@ public final class Shard implements AutoCloseable {
         }
     }
 
+    /** Runs a task on the loop, and waits for its result. Call it on another thread. */
+    public <T> T call(Callable<T> task) {
+        return loop.submit(task).syncUninterruptibly().getNow();
+    }
+
     Local local() {
         return local;
     }
@@ -153,47 +152,14 @@ public final class Shard implements AutoCloseable {
         return readers;
     }
 
-    Forwarder forwarder() {
-        return leases.forwarder();
+    /** Returns the volumes that this shard coordinates or forwards. */
+    public Leases leases() {
+        return leases;
     }
 
-    /** Returns the sessions of the servers that forward client I/O to this shard. */
-    public HostedSessions hostedSessions() {
-        return leases.hostedSessions();
-    }
-
-    /** Returns whether {@link #attach} can succeed without the metadata group (protocol.md, P9). */
-    public boolean reaches(VolumeId volume) {
-        return leases.reaches(volume);
-    }
-
-    /** See {@link Leases#withNewestNames}. */
-    public VolumeRow withNewestNames(VolumeRow row) {
-        return leases.withNewestNames(row);
-    }
-
-    /** See {@link Leases#keepsName}. */
-    public boolean keepsName(SnapshotRow snapshot) {
-        return leases.keepsName(snapshot);
-    }
-
-    /** See {@link Leases#sourceUser}. */
-    public Optional<SourceUser> sourceUser(VolumeId volume) {
-        return leases.sourceUser(volume);
-    }
-
-    /** Returns a volume's publications, if this shard coordinates it. */
-    public Optional<Publications> publications(VolumeId volume) {
-        return leases.publications(volume);
-    }
-
-    /**
-     * Opens a volume for a client of this server, whichever server holds its lease.
-     *
-     * @param publication the publication number in the client's export name; 0 for none
-     */
-    public void attach(VolumeView view, long publication, Reply<AttachedVolume> reply) {
-        leases.attach(view, publication, reply);
+    /** Returns what this shard's coordinators and snapshot readers know about other servers. */
+    public Liveness liveness() {
+        return liveness;
     }
 
     /**
@@ -219,38 +185,10 @@ public final class Shard implements AutoCloseable {
                                 (code, message) -> execute(() -> reply.failed(code, message))));
     }
 
-    /** Sets the devices that this shard's coordinators use only as a last resort. */
-    public void avoidForReads(Set<DeviceId> slow) {
-        liveness.slowDevices(slow);
-    }
-
-    /** See {@link Liveness#maintenance}. */
-    public void maintenance(Set<ServerId> servers) {
-        liveness.maintenance(servers);
-    }
-
-    /** See {@link Liveness#judged}. */
-    public void avoid(Avoided avoided, Set<ServerId> alive) {
-        liveness.judged(avoided, alive);
-    }
-
-    boolean isImpaired(ServerId server) {
-        return !server.equals(local.server()) && liveness.impaired(server);
-    }
-
-    boolean isSlow(DeviceId device) {
-        return liveness.slow(device);
-    }
-
     /** Hands a volume to another server, if it is still coordinated here under this epoch. */
     public void handOver(VolumeId volume, long epoch, ServerId to) {
         wake();
         leases.host(volume).handOver(epoch, to);
-    }
-
-    /** See {@link Leases#misplaced}. */
-    public List<MisplacedLease> misplacedLeases(Duration delay, Set<ServerId> inService) {
-        return leases.misplaced(delay, inService::contains);
     }
 
     /** Hands a volume to the server of its clients, if they are still there. */
@@ -303,21 +241,6 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** Returns the volumes coordinated here that have mirrors joining, leaving or missing. */
-    public List<VolumeId> unsettled() {
-        return leases.unsettled();
-    }
-
-    /** Returns the volumes that this shard has coordinated or forwarded. */
-    public List<VolumeId> knownVolumes() {
-        return leases.known();
-    }
-
-    /** See {@link Leases#remove}. */
-    public void remove(VolumeId volume) {
-        leases.remove(volume);
-    }
-
     /** Returns the current metrics of this shard's volumes and links. */
     public ShardReading reading() {
         Map<String, VolumeReading> readings = new HashMap<>();
@@ -335,8 +258,7 @@ public final class Shard implements AutoCloseable {
                     double lag = lags.getOrDefault(server, 0L) / 1e9;
                     peers.put(server, new PeerReading(up ? 1 : 0, 1, lag));
                 });
-        boolean busy = ticker.working() || !unsettled().isEmpty();
-        return new ShardReading(readings, peers, busy, unreadable);
+        return new ShardReading(readings, peers, unreadable);
     }
 
     /** Returns the timer delay of this loop. Thread-safe. */

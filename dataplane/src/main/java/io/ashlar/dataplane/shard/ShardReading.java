@@ -11,12 +11,9 @@ import java.util.Map;
  *
  * @param volumes the metrics of the volumes that the shard coordinates, by volume name
  * @param peers the metrics of the servers to which the shard has or needs links
- * @param busy whether any coordinator on the shard has work, or any of its volumes has a mirror
- *     that is joining, leaving or missing
  * @param unreadable the data that keeps copies from finishing
  */
 public record ShardReading(
         Map<String, VolumeReading> volumes,
         Map<ServerId, PeerReading> peers,
-        boolean busy,
         List<UnreadableRange> unreadable) {}

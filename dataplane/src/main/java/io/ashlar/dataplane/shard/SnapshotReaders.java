@@ -104,12 +104,12 @@ final class SnapshotReaders {
 
         @Override
         public boolean slow(DeviceId device) {
-            return shard.isSlow(device);
+            return shard.liveness().slow(device);
         }
 
         @Override
         public boolean impaired(ServerId server) {
-            return shard.isImpaired(server);
+            return !server.equals(shard.local().server()) && shard.liveness().impaired(server);
         }
 
         @Override

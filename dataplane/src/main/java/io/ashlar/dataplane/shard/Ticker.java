@@ -16,7 +16,6 @@ import java.util.function.BooleanSupplier;
 final class Ticker {
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int WORKING_TICKS = 8;
 
     private final EventLoop loop;
     private final Liveness liveness;
@@ -24,7 +23,6 @@ final class Ticker {
     private final Latency delay = new Latency();
     private Optional<Future<?>> next = Optional.empty();
     private boolean idle;
-    private long busyTicks;
     private volatile long due = System.nanoTime();
 
     /**
@@ -49,14 +47,6 @@ final class Ticker {
         }
     }
 
-    /**
-     * Returns whether the last eight ticks all found work. A single periodic request of an idle
-     * coordinator does not last that long.
-     */
-    boolean working() {
-        return busyTicks >= WORKING_TICKS;
-    }
-
     void stop() {
         idle = false;
         next.ifPresent(tick -> tick.cancel(false));
@@ -76,7 +66,6 @@ final class Ticker {
         try {
             idle = !work.getAsBoolean();
         } finally {
-            busyTicks = idle ? 0 : busyTicks + 1;
             after(idle ? IDLE_NANOS : BUSY_NANOS);
         }
     }

@@ -8,8 +8,8 @@ import io.ashlar.dataplane.message.FromHolder;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.net.PeerLink;
+import io.ashlar.dataplane.net.wire.Frames;
 import io.ashlar.dataplane.net.wire.Identity;
-import io.ashlar.dataplane.net.wire.WireCodec;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
@@ -58,7 +58,7 @@ final class Pair {
 
         @Override
         public void send(FromPeer message) {
-            fromHolder.add(WireCodec.encode(message));
+            fromHolder.add(Frames.encode(message));
         }
 
         @Override
@@ -74,14 +74,13 @@ final class Pair {
 
         void deliverOneToHolder() {
             if (!toHolder.isEmpty()) {
-                hostedSessions.received(
-                        this, (ToHolder) WireCodec.decodeRequest(toHolder.remove()));
+                hostedSessions.received(this, (ToHolder) Frames.decodeRequest(toHolder.remove()));
             }
         }
 
         void deliverFromHolder() {
             while (!fromHolder.isEmpty()) {
-                FromHolder reply = (FromHolder) WireCodec.decodeReply(fromHolder.remove());
+                FromHolder reply = (FromHolder) Frames.decodeReply(fromHolder.remove());
                 forwarder.received(HOLDER, reply);
             }
         }
@@ -118,7 +117,7 @@ final class Pair {
     private final class Holder implements HostedSessions.Served {
 
         @Override
-        public void attach(VolumeId volume, Reply<Route> reply) {
+        public void attach(VolumeId volume, ServerId through, Reply<Route> reply) {
             if (attachLater) {
                 attaching.add(reply);
             } else {
@@ -154,7 +153,7 @@ final class Pair {
 
         @Override
         public void send(ServerId server, ToHolder message) {
-            up.ifPresent(link -> link.toHolder.add(WireCodec.encode(message)));
+            up.ifPresent(link -> link.toHolder.add(Frames.encode(message)));
         }
     }
 

@@ -103,7 +103,7 @@ class HelloTest {
 
     @Test
     void closesAConnectionThatSaysNothing() throws Exception {
-        rig.config = rig.config.withHelloTimeout(Duration.ofMillis(50));
+        rig.set(LinkConfig::helloTimeout, Duration.ofMillis(50));
         assertEquals(ErrorCode.UNAVAILABLE, answer(new byte[0]));
     }
 
@@ -141,7 +141,7 @@ class HelloTest {
 
     @Test
     void closesAConnectionTooMany() throws Exception {
-        rig.config = rig.config.withMaxAccepted(1);
+        rig.set(LinkConfig::maxAccepted, 1);
         HostPort address = rig.listen(0).address();
         rig.raw(address).getOutputStream().write(Rig.hello());
         rig.far.awaitUp();
@@ -152,7 +152,7 @@ class HelloTest {
 
     @Test
     void acceptsMoreConnectionsInALargerCluster() throws Exception {
-        rig.config = rig.config.withMaxAccepted(1);
+        rig.set(LinkConfig::maxAccepted, 1);
         PeerListener listener = rig.listen(0);
         listener.expectServers(1);
         for (int i = 0; i < 1 + 129; i++) {

@@ -158,7 +158,7 @@ class LinkTest {
 
     @Test
     void aLinkWhosePeerReadsNoMoreGoesDownAtItsBound() throws Exception {
-        rig.config = rig.config.withMaxOutboundBytes(4 << 20);
+        rig.set(LinkConfig::maxOutboundBytes, 4 << 20);
         PeerListener listener = rig.listen(0);
         rig.raw(listener.address()).getOutputStream().write(Rig.hello());
         PeerLink<FromPeer> far = rig.far.awaitUp().link();
@@ -175,7 +175,7 @@ class LinkTest {
 
     @Test
     void smallMessagesToAPeerThatReadsNoMoreAreHeldInFewBuffers() throws Exception {
-        rig.config = rig.config.withMaxOutboundBytes(64 << 20);
+        rig.set(LinkConfig::maxOutboundBytes, 64 << 20);
         rig.raw(rig.listen(0).address()).getOutputStream().write(Rig.hello());
         PeerLink<FromPeer> far = rig.far.awaitUp().link();
         FromMirror small = messages.from(new MirrorReply.Flushed(2));

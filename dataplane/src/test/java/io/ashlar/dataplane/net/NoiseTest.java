@@ -12,7 +12,6 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.net.wire.Frames;
 import io.ashlar.dataplane.net.wire.RandomMessages;
-import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.util.ResourceLeakDetector;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -87,7 +86,7 @@ class NoiseTest {
         stream.writeBytes(Rig.hello());
         new RandomMessages(random.nextLong())
                 .requests()
-                .forEach(request -> stream.writeBytes(WireCodec.encode(request)));
+                .forEach(request -> stream.writeBytes(Frames.encode(request)));
         return stream.toByteArray();
     }
 

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.value.Copy;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToPeer;
@@ -74,7 +75,7 @@ public final class Rig implements AutoCloseable {
 
     PeerListener listen(int port, LinkHandler<FromPeer, ToPeer> handler) {
         PeerListener listener =
-                PeerListener.bind(
+                new PeerListener(
                         new HostPort("127.0.0.1", port),
                         endpoint(CLUSTER, FAR),
                         loops,
@@ -152,5 +153,10 @@ public final class Rig implements AutoCloseable {
     public void close() {
         open.reversed().forEach(Runnable::run);
         loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    /** Changes one setting of the links that are opened afterwards. */
+    <V> void set(Copy.Component<LinkConfig, V> setting, V value) {
+        config = Copy.of(LinkConfig.class, config).with(setting, value).build();
     }
 }

@@ -34,7 +34,7 @@ class SilenceTest {
     @AutoClose private final Rig rig = new Rig();
 
     SilenceTest() {
-        rig.config = rig.config.withSilence(SILENCE);
+        rig.set(LinkConfig::silence, SILENCE);
     }
 
     @Test
@@ -95,9 +95,9 @@ class SilenceTest {
 
     @Test
     void aStalledLoopReadsBeforeItTimesOut() throws Exception {
-        rig.config = rig.config.withSilence(SILENCE.multipliedBy(100));
+        rig.set(LinkConfig::silence, SILENCE.multipliedBy(100));
         HostPort address = rig.listen(0).address();
-        rig.config = rig.config.withSilence(SILENCE);
+        rig.set(LinkConfig::silence, SILENCE);
         rig.connect(address);
         PeerLink<ToPeer> near = rig.near.awaitUp().link();
         rig.far.awaitUp();
@@ -114,7 +114,7 @@ class SilenceTest {
 
     @Test
     void aProbeIsAnsweredWhileEveryLoopOfTheServerIsBlocked() throws Exception {
-        rig.config = rig.config.withSilence(SILENCE.multipliedBy(100));
+        rig.set(LinkConfig::silence, SILENCE.multipliedBy(100));
         Socket caller = rig.raw(rig.listen(0).address());
         Semaphore blocked = new Semaphore(0);
         rig.loops.forEach(loop -> loop.execute(blocked::acquireUninterruptibly));

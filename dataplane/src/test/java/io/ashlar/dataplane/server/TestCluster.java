@@ -166,10 +166,7 @@ final class TestCluster implements AutoCloseable {
     void start(String name, UnaryOperator<MetadataClient> around) {
         MetadataClient own = around.apply(RaftMetadataClient.connect(metadata).abridgingViews());
         StorageServer server =
-                StorageServer.start(
-                        config(name, home(name)),
-                        own,
-                        metrics.computeIfAbsent(name, n -> new Metrics()));
+                StorageServer.start(config(name, home(name)), own, metrics.computeIfAbsent(name, n -> new Metrics()), 0);
         servers.put(name, server);
         parts.push(own);
         parts.push(server);
@@ -179,7 +176,7 @@ final class TestCluster implements AutoCloseable {
     StorageServer startCopy(String name, Path home) {
         MetadataClient own = RaftMetadataClient.connect(metadata);
         parts.push(own);
-        StorageServer copy = StorageServer.start(config(name, home), own, new Metrics());
+        StorageServer copy = StorageServer.start(config(name, home), own, new Metrics(), 0);
         parts.push(copy);
         return copy;
     }

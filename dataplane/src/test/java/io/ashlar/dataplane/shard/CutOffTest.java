@@ -170,11 +170,11 @@ final class CutOffTest implements ControlPlane {
         Outcome outcome = new Outcome();
         VolumeView view = view(ServerState.EXPIRED);
         onLoop(() -> shard.volume(view).attach(outcome));
-        onLoop(() -> shard.remove(view.volume().id()));
+        onLoop(() -> shard.leases().remove(view.volume().id()));
 
         assertEquals(List.of(ErrorCode.NOT_FOUND), outcome.failures);
         assertEquals(List.of(1L, 1L), List.of(epoch, released));
-        onLoop(() -> assertEquals(List.of(), shard.knownVolumes()));
+        onLoop(() -> assertEquals(List.of(), shard.leases().known()));
     }
 
     // ---- ControlPlane, as if its answers came at once ----

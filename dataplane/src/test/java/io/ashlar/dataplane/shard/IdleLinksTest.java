@@ -46,7 +46,7 @@ final class IdleLinksTest {
                     new GrantsLeases(),
                     (_, _) -> {});
 
-    private AutoCloseable dial(
+    private Runnable dial(
             ServerId server, int index, EventLoop loop, LinkHandler<ToPeer, FromPeer> handler) {
         if (index == PeerTarget.PROBE) {
             return () -> {};
@@ -92,7 +92,9 @@ final class IdleLinksTest {
     @Test
     void keepsTheLinkOfAForwardingSession() {
         onLoop(() -> {
-            shard.forwarder().open(new VolumeId(2), "v", OTHER, Reply.of(_ -> {}, (_, _) -> {}));
+            shard.leases()
+                    .forwarder()
+                    .open(new VolumeId(2), "v", OTHER, Reply.of(_ -> {}, (_, _) -> {}));
             check(5);
             assertEquals(1, open);
             shard.linked(OTHER, false); // ends the session

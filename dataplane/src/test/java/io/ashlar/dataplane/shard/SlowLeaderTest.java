@@ -41,10 +41,13 @@ final class SlowLeaderTest extends SilentControlPlane {
                         (_, _, _, _) -> () -> {},
                         this,
                         (_, _) -> {});
-        shard.attach(
-                OneMirrorVolume.view(1, new VolumePolicy(1, 1), ServerState.ALIVE),
-                0,
-                Reply.of(_ -> failures.add("attached"), (code, _) -> failures.add(code.name())));
+        shard.leases()
+                .attach(
+                        OneMirrorVolume.view(1, new VolumePolicy(1, 1), ServerState.ALIVE),
+                        0,
+                        Reply.of(
+                                _ -> failures.add("attached"),
+                                (code, _) -> failures.add(code.name())));
         int seconds = 0;
         while (failures.isEmpty() && seconds < 600) {
             clock.runPendingTasks();

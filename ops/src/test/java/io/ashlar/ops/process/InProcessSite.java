@@ -129,7 +129,7 @@ final class InProcessSite implements AutoCloseable {
                     }
                 });
         servers.put(
-                name, new Server(StorageServer.start(config, observed, metrics.getLast()), client));
+                name, new Server(StorageServer.start(config, observed, metrics.getLast(), 0), client));
     }
 
     /** A server learns only every few seconds which of its mirrors it may delete. */

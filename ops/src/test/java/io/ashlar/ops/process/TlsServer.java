@@ -72,8 +72,7 @@ public final class TlsServer implements AutoCloseable {
     public static StorageServer start(
             Path root, Security security, MemoryCluster cluster, Metrics metrics) {
         HostPort any = new HostPort("127.0.0.1", 0);
-        return StorageServer.start(
-                new ServerConfig(
+        return StorageServer.start(new ServerConfig(
                         new ServerId("s1"),
                         "zone",
                         root.resolve("s1"),
@@ -90,9 +89,7 @@ public final class TlsServer implements AutoCloseable {
                         ServerConfig.DEFAULT_RESYNC,
                         ServerConfig.Scrub.AUTOMATIC,
                         security,
-                        64L << 20),
-                cluster,
-                metrics);
+                        64L << 20), cluster, metrics, 0);
     }
 
     public static void requireQemu() {

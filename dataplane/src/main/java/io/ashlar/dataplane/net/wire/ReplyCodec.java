@@ -19,75 +19,56 @@ final class ReplyCodec {
 
     private static final int MAX_MESSAGE_CHARS = 1000;
 
-    private final FrameWriter out;
+    private ReplyCodec() {}
 
-    private ReplyCodec(FrameWriter out) {
-        this.out = out;
-    }
-
-    static void encode(FromMirror message, FrameWriter out) {
-        new ReplyCodec(out).put(message);
-    }
-
-    private void put(FromMirror from) {
+    static void encode(FromMirror from, FrameWriter out) {
         switch (from.reply()) {
             case MirrorReply.Written(long through, long roomBytes) ->
-                    begin(from, FrameType.WRITTEN, through).i64(roomBytes);
+                    begin(out, from, FrameType.WRITTEN, through).i64(roomBytes);
             case MirrorReply.Blocks(long id, Payload payload) ->
-                    begin(from, FrameType.BLOCKS, id).payload(payload);
+                    begin(out, from, FrameType.BLOCKS, id).payload(payload);
             case MirrorReply.Promised(long id, long roomBytes) ->
-                    begin(from, FrameType.PROMISED, id).i64(roomBytes);
-            case MirrorReply.Flushed(long id) -> begin(from, FrameType.FLUSHED, id);
+                    begin(out, from, FrameType.PROMISED, id).i64(roomBytes);
+            case MirrorReply.Flushed(long id) -> begin(out, from, FrameType.FLUSHED, id);
             case MirrorReply.Fenced(
                             Position last,
                             boolean suspect,
                             BlockSet stale,
                             long floor,
                             long roomBytes) -> {
-                begin(from, FrameType.FENCED, 0).i64(last.epoch()).i64(last.seq());
+                begin(out, from, FrameType.FENCED, 0).i64(last.epoch()).i64(last.seq());
                 out.i64(floor).i64(roomBytes).u8(suspect ? 1 : 0).zeros(7);
                 BlockSetCodec.put(out, stale);
             }
             case MirrorReply.Refused(long accepted) ->
-                    begin(from, FrameType.REFUSED, 0).i64(accepted);
+                    begin(out, from, FrameType.REFUSED, 0).i64(accepted);
             case MirrorReply.Corrupt(long id, long[] bad, long[] seqs) ->
-                    begin(from, FrameType.CORRUPT, id).i32(bad.length).i64s(bad).i64s(seqs);
+                    begin(out, from, FrameType.CORRUPT, id).i32(bad.length).i64s(bad).i64s(seqs);
             case MirrorReply.Runs(long id, BlockRuns runs) ->
-                    BlockRunsCodec.put(begin(from, FrameType.RUNS, id), runs);
-            case MirrorReply.Changed(long id, BlockSet blocks) -> {
-                begin(from, FrameType.CHANGED, id);
-                BlockSetCodec.put(out, blocks);
-            }
-            case MirrorReply.Cuts(long id, List<Cut> cuts, long nextBytes) -> {
-                begin(from, FrameType.CUTS, id).i64(nextBytes);
-                SnapshotPointCodec.put(out, cuts);
-            }
-            case MirrorReply.Absent(long id, ErrorCode code, String message) -> {
-                begin(from, FrameType.ABSENT, id);
-                putFailure(out, code, message);
-            }
-            case MirrorReply.Tail(long id, List<JournalRecord.Write> records) -> {
-                begin(from, FrameType.TAIL, id);
-                RecordCodec.putTail(out, records);
-            }
-            case MirrorReply.Image(long id, PageImage image) -> {
-                begin(from, FrameType.IMAGE, id);
-                PageImageCodec.put(out, image);
-            }
+                    BlockRunsCodec.put(begin(out, from, FrameType.RUNS, id), runs);
+            case MirrorReply.Changed(long id, BlockSet blocks) ->
+                    BlockSetCodec.put(begin(out, from, FrameType.CHANGED, id), blocks);
+            case MirrorReply.Cuts(long id, List<Cut> cuts, long nextBytes) ->
+                    SnapshotPointCodec.put(
+                            begin(out, from, FrameType.CUTS, id).i64(nextBytes), cuts);
+            case MirrorReply.Absent(long id, ErrorCode code, String message) ->
+                    putFailure(begin(out, from, FrameType.ABSENT, id), code, message);
+            case MirrorReply.Tail(long id, List<JournalRecord.Write> records) ->
+                    RecordCodec.putTail(begin(out, from, FrameType.TAIL, id), records);
+            case MirrorReply.Image(long id, PageImage image) ->
+                    PageImageCodec.put(begin(out, from, FrameType.IMAGE, id), image);
             case MirrorReply.Zeros(long id, List<ZeroRun> runs) -> {
-                begin(from, FrameType.ZEROS, id);
+                begin(out, from, FrameType.ZEROS, id);
                 runs.forEach(run -> ZeroRunCodec.put(out, run));
             }
-            case MirrorReply.Copied(long id) -> begin(from, FrameType.COPIED, id);
-            case MirrorReply.Ready(long id) -> begin(from, FrameType.READY, id);
-            case MirrorReply.Failed(ErrorCode code, String message) -> {
-                begin(from, FrameType.FAILED, 0);
-                putFailure(out, code, message);
-            }
+            case MirrorReply.Copied(long id) -> begin(out, from, FrameType.COPIED, id);
+            case MirrorReply.Ready(long id) -> begin(out, from, FrameType.READY, id);
+            case MirrorReply.Failed(ErrorCode code, String message) ->
+                    putFailure(begin(out, from, FrameType.FAILED, 0), code, message);
         }
     }
 
-    private FrameWriter begin(FromMirror from, FrameType type, long id) {
+    private static FrameWriter begin(FrameWriter out, FromMirror from, FrameType type, long id) {
         out.begin(type, from.mirror().value(), from.epoch(), from.conn(), id);
         return out;
     }

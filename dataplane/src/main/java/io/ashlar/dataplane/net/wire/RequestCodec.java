@@ -22,30 +22,22 @@ import java.util.Optional;
 /** Encodes and decodes the requests to mirrors (wire.md, "Requests"). */
 final class RequestCodec {
 
-    private final FrameWriter out;
+    private RequestCodec() {}
 
-    private RequestCodec(FrameWriter out) {
-        this.out = out;
-    }
-
-    static void encode(ToMirror message, FrameWriter out) {
-        new RequestCodec(out).put(message);
-    }
-
-    private void put(ToMirror to) {
+    static void encode(ToMirror to, FrameWriter out) {
         switch (to.request()) {
-            case MirrorRequest.Write(JournalRecord.Write record) -> {
-                begin(to, FrameType.WRITE, record.position().seq());
-                RecordCodec.put(out, record);
-            }
+            case MirrorRequest.Write(JournalRecord.Write record) ->
+                    RecordCodec.put(
+                            begin(out, to, FrameType.WRITE, record.position().seq()), record);
             case MirrorRequest.Read(long id, BlockRange range) ->
-                    putRange(to, FrameType.READ, id, checkReadable(range));
-            case MirrorRequest.Ask(long id, long floor) -> begin(to, FrameType.ASK, id).i64(floor);
+                    putRange(out, to, FrameType.READ, id, checkReadable(range));
+            case MirrorRequest.Ask(long id, long floor) ->
+                    begin(out, to, FrameType.ASK, id).i64(floor);
             case MirrorRequest.Flush(long id, long through) ->
-                    begin(to, FrameType.FLUSH, id).i64(through);
+                    begin(out, to, FrameType.FLUSH, id).i64(through);
             case MirrorRequest.Fence(DeviceId device, MirrorLabel label, boolean mayCreate) -> {
                 Optional<Lineage> lineage = label.lineage();
-                begin(to, FrameType.FENCE, 0)
+                begin(out, to, FrameType.FENCE, 0)
                         .u8(mayCreate ? 1 : 0)
                         .u8(lineage.isPresent() ? 1 : 0)
                         .u8(lineage.filter(Lineage::knowsOriginCut).isPresent() ? 1 : 0)
@@ -54,17 +46,18 @@ final class RequestCodec {
                 lineage.ifPresent(known -> LabelCodec.put(out, known));
                 LabelCodec.put(out, label);
             }
-            case MirrorRequest.Release _ -> begin(to, FrameType.RELEASE, 0);
-            case MirrorRequest.Member(Roster roster) -> {
-                begin(to, FrameType.MEMBER, 0);
-                LabelCodec.put(out, roster);
-            }
+            case MirrorRequest.Release _ -> begin(out, to, FrameType.RELEASE, 0);
+            case MirrorRequest.Member(Roster roster) ->
+                    LabelCodec.put(begin(out, to, FrameType.MEMBER, 0), roster);
             case MirrorRequest.ListChanged(long id, long after) ->
-                    begin(to, FrameType.LIST_CHANGED, id).i64(after);
+                    begin(out, to, FrameType.LIST_CHANGED, id).i64(after);
             case MirrorRequest.ReadTail(long id, long from, long through) ->
-                    begin(to, FrameType.READ_TAIL, id).i64(from).i64(through);
+                    begin(out, to, FrameType.READ_TAIL, id).i64(from).i64(through);
             case MirrorRequest.ReadImage(long id, int page, long[] mask) ->
-                    begin(to, FrameType.READ_IMAGE, id).i32(page).zeros(4).i64s(checkMask(mask));
+                    begin(out, to, FrameType.READ_IMAGE, id)
+                            .i32(page)
+                            .zeros(4)
+                            .i64s(checkMask(mask));
             case MirrorRequest.StartResync(
                             long id,
                             Position start,
@@ -74,40 +67,39 @@ final class RequestCodec {
                         cuts.isPresent()
                                 ? FrameType.START_RESYNC_WITH_CUTS
                                 : FrameType.START_RESYNC;
-                begin(to, type, id).i64(start.epoch()).i64(start.seq());
+                begin(out, to, type, id).i64(start.epoch()).i64(start.seq());
                 cuts.ifPresent(all -> SnapshotPointCodec.put(out, all));
                 BlockSetCodec.put(out, stale);
             }
             case MirrorRequest.ListRuns(long id, RunQuery query) -> {
-                putRange(to, FrameType.LIST_RUNS, id, checkSurveyable(query.range()));
+                putRange(out, to, FrameType.LIST_RUNS, id, checkSurveyable(query.range()));
                 BlockRunsCodec.putQuery(out, query);
             }
-            case MirrorRequest.ListCuts(long id) -> begin(to, FrameType.LIST_CUTS, id);
+            case MirrorRequest.ListCuts(long id) -> begin(out, to, FrameType.LIST_CUTS, id);
             case MirrorRequest.ReadAsOf(long id, Cut cut, BlockRange range) -> {
-                putRange(to, FrameType.READ_AS_OF, id, checkReadable(range));
+                putRange(out, to, FrameType.READ_AS_OF, id, checkReadable(range));
                 SnapshotPointCodec.put(out, cut);
             }
-            case MirrorRequest.CopyPage(long id, PageImage image) -> {
-                begin(to, FrameType.COPY_PAGE, id);
-                PageImageCodec.put(out, image);
-            }
-            case MirrorRequest.ListZeros(long id) -> begin(to, FrameType.LIST_ZEROS, id);
+            case MirrorRequest.CopyPage(long id, PageImage image) ->
+                    PageImageCodec.put(begin(out, to, FrameType.COPY_PAGE, id), image);
+            case MirrorRequest.ListZeros(long id) -> begin(out, to, FrameType.LIST_ZEROS, id);
             case MirrorRequest.CopyZeros(long id, ZeroRun run) ->
-                    ZeroRunCodec.put(begin(to, FrameType.COPY_ZEROS, id), run);
+                    ZeroRunCodec.put(begin(out, to, FrameType.COPY_ZEROS, id), run);
             case MirrorRequest.JoinReady(long id, long through) ->
-                    begin(to, FrameType.JOIN_READY, id).i64(through);
+                    begin(out, to, FrameType.JOIN_READY, id).i64(through);
             case MirrorRequest.Repair(long block, long seq, Payload payload) ->
-                    begin(to, FrameType.REPAIR, seq).i64(block).payload(payload);
+                    begin(out, to, FrameType.REPAIR, seq).i64(block).payload(payload);
         }
     }
 
-    private FrameWriter begin(ToMirror to, FrameType type, long id) {
+    private static FrameWriter begin(FrameWriter out, ToMirror to, FrameType type, long id) {
         out.begin(type, to.mirror().value(), to.epoch(), to.conn(), id);
         return out;
     }
 
-    private void putRange(ToMirror to, FrameType type, long id, BlockRange range) {
-        begin(to, type, id).i64(range.first()).i32(range.count()).zeros(4);
+    private static void putRange(
+            FrameWriter out, ToMirror to, FrameType type, long id, BlockRange range) {
+        begin(out, to, type, id).i64(range.first()).i32(range.count()).zeros(4);
     }
 
     static ToMirror decode(FrameHeader header, BodyReader body) {

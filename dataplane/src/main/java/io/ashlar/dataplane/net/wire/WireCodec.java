@@ -8,16 +8,12 @@ import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.message.ToPeer;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.nio.BufferUnderflowException;
-import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
  * Encodes and decodes messages, one per frame, and defines the wire version and frame limits. Links
- * encode directly into their send buffers. The methods that take or return byte arrays use the same
- * encoding.
+ * encode directly into their send buffers.
  */
 public final class WireCodec {
 
@@ -30,32 +26,7 @@ public final class WireCodec {
     /** The most blocks in one block status request (a default extent, 16 GiB). */
     public static final int MAX_SURVEY_BLOCKS = 1 << 22;
 
-    /** The most pages that a block set on the wire may have (a default extent, 16 GiB). */
-    public static final int MAX_SET_PAGES = BlockSetCodec.MAX_PAGES;
-
     private WireCodec() {}
-
-    /**
-     * Encodes a request as a frame.
-     *
-     * @throws IllegalArgumentException if it exceeds the limits of a frame
-     */
-    public static byte[] encode(ToPeer message) {
-        FrameWriter out = new FrameWriter(VERSION);
-        put(message, out);
-        return frame(out);
-    }
-
-    /**
-     * Encodes a reply as a frame.
-     *
-     * @throws IllegalArgumentException if it exceeds the limits of a frame
-     */
-    public static byte[] encode(FromPeer message) {
-        FrameWriter out = new FrameWriter(VERSION);
-        put(message, out);
-        return frame(out);
-    }
 
     public static void put(ToPeer message, FrameWriter out) {
         switch (message) {
@@ -83,41 +54,6 @@ public final class WireCodec {
                 : ReplyCodec.decode(header, body);
     }
 
-    private static byte[] frame(FrameWriter out) {
-        byte[] frame = new byte[out.length()];
-        out.seal().moveTo(Unpooled.wrappedBuffer(frame).clear());
-        return frame;
-    }
-
-    /**
-     * Decodes a request from exactly one frame.
-     *
-     * @throws StorageException {@code INVALID}, {@code CORRUPT} or {@code WRONG_VERSION}
-     */
-    public static ToPeer decodeRequest(byte[] frame) {
-        return decodeOne(frame, WireCodec::takeRequest);
-    }
-
-    /**
-     * Decodes a reply from exactly one frame.
-     *
-     * @throws StorageException {@code INVALID}, {@code CORRUPT} or {@code WRONG_VERSION}
-     */
-    public static FromPeer decodeReply(byte[] frame) {
-        return decodeOne(frame, WireCodec::takeReply);
-    }
-
-    private static <M> M decodeOne(byte[] frame, BiFunction<FrameHeader, BodyReader, M> codec) {
-        OneFrame<M> one = new OneFrame<>(codec);
-        ByteBuf in = Unpooled.wrappedBuffer(frame);
-        new FrameReader(VERSION).read(in, one);
-        if (one.message.isEmpty() || in.isReadable()) {
-            throw new StorageException(
-                    ErrorCode.INVALID, "the buffer does not hold exactly one frame");
-        }
-        return one.message.get();
-    }
-
     /**
      * Decodes a whole frame. A body with a valid checksum but invalid content fails with {@code
      * INVALID}.
@@ -131,29 +67,6 @@ public final class WireCodec {
         } catch (BufferUnderflowException | IllegalArgumentException | ArithmeticException e) {
             throw new StorageException(
                     ErrorCode.INVALID, "malformed " + header.type() + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static final class OneFrame<M> implements FrameReader.Sink {
-
-        private final BiFunction<FrameHeader, BodyReader, M> codec;
-        private Optional<M> message = Optional.empty();
-
-        OneFrame(BiFunction<FrameHeader, BodyReader, M> codec) {
-            this.codec = codec;
-        }
-
-        @Override
-        public void admit(FrameHeader header) {}
-
-        @Override
-        public void frame(FrameHeader header, BodyReader body) {
-            message = Optional.of(decode(header, body, codec));
-        }
-
-        @Override
-        public boolean reading() {
-            return message.isEmpty();
         }
     }
 }

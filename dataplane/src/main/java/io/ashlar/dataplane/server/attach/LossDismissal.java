@@ -138,9 +138,6 @@ final class LossDismissal {
     }
 
     private VolumeView read(VolumeId volume) {
-        return switch (client.ask(new Query.ReadVolume(volume))) {
-            case Answer.Volume found -> found.view();
-            case Answer other -> throw VolumeLookup.failure(other);
-        };
+        return client.ask(new Query.ReadVolume(volume), Answer.Volume.class).view();
     }
 }

@@ -2,19 +2,21 @@ package io.ashlar.dataplane.server.attach;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.nvme.SubsystemDirectory;
+import io.ashlar.dataplane.nvme.SubsystemDirectory.Port;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
+import io.ashlar.metadata.model.DiskIdentity;
 import io.ashlar.metadata.model.NumberedSubsystems;
 import io.ashlar.metadata.model.NvmePort;
 import io.ashlar.metadata.model.Publications;
@@ -56,7 +58,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
     private final ClusterId cluster;
     private final BoundedQueries discoveries;
     private final VolumeLookup<VolumeId> lookup;
-    private final NamespaceUuids uuids;
+    private final BoundedQueries attaches;
     private final VolumeOpener opener;
     private final Supplier<Optional<NvmePort>> ownPort;
     private final Supplier<List<ServerRow>> servers;
@@ -77,8 +79,7 @@ public final class SubsystemCatalog implements SubsystemDirectory {
             Supplier<List<ServerRow>> servers) {
         this.cluster = cluster;
         this.discoveries = bounded(client);
-        BoundedQueries attaches = bounded(client);
-        this.uuids = new NamespaceUuids(attaches::ask);
+        this.attaches = bounded(client);
         this.lookup = new VolumeLookup<>(attaches::ask, placements);
         this.snapshots = new SnapshotAttachments(host -> published(client::ask, host));
         this.opener = opener;
@@ -103,24 +104,13 @@ public final class SubsystemCatalog implements SubsystemDirectory {
 
     @Override
     public void discover(String hostNqn, Reply<List<Port>> reply) {
-        Thread.startVirtualThread(() -> {
-            List<Port> ports;
-            try {
-                ports = ports(published(discoveries::ask, hostNqn));
-            } catch (StorageException e) {
-                reply.failed(e.code(), String.valueOf(e.getMessage()));
-                return;
-            }
-            reply.done(ports);
-        });
+        Background.call(() -> ports(published(discoveries::ask, hostNqn)), reply);
     }
 
     private static List<PublishedSubsystem> published(
             Function<Query, Answer> metadata, String hostNqn) {
-        return switch (metadata.apply(new Query.ListPublished(hostNqn))) {
-            case Answer.Published found -> found.subsystems();
-            case Answer other -> throw VolumeLookup.failure(other);
-        };
+        Answer answer = metadata.apply(new Query.ListPublished(hostNqn));
+        return Rejections.expect(answer, Answer.Published.class).subsystems();
     }
 
     /**
@@ -222,12 +212,23 @@ public final class SubsystemCatalog implements SubsystemDirectory {
             } else if (publication.isEmpty()) {
                 refuse(found, ErrorCode.FENCED, "is not published to " + host);
             } else if (found.current()) {
-                uuids.read(
-                        subsystem.base(),
-                        Reply.then(uuid -> attach(view, publication.get(), uuid), reply));
+                Background.call(
+                        this::namespaceUuid,
+                        Reply.of(
+                                uuid -> attach(view, publication.get(), uuid),
+                                (_, why) -> reply.failed(ErrorCode.UNAVAILABLE, why)));
             } else {
                 attach(view, publication.get(), found.namespace().orElseThrow());
             }
+        }
+
+        /** The UUID cannot change while its volume is published to a host. */
+        private UUID namespaceUuid() {
+            Answer answer = attaches.ask(new Query.ReadIdentity(subsystem.base().volume()));
+            return Rejections.expect(answer, Answer.Identity.class)
+                    .adopted()
+                    .map(DiskIdentity::uuid)
+                    .orElseGet(subsystem::namespaceUuid);
         }
 
         private void attach(VolumeView view, Publication publication, UUID uuid) {

@@ -10,6 +10,7 @@ import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.SourceUser;
@@ -17,13 +18,11 @@ import io.ashlar.dataplane.volume.VolumeDirectory;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.RequiredAuthentication;
 import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.metadata.model.SourceStatus;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
@@ -60,21 +59,12 @@ public final class VolumeCatalog implements VolumeDirectory {
 
     @Override
     public void list(Reply<List<ExportInfo>> reply) {
-        Thread.startVirtualThread(() -> {
-            List<ExportInfo> exports;
-            try {
-                exports = exports();
-            } catch (StorageException e) {
-                reply.failed(e.code(), String.valueOf(e.getMessage()));
-                return;
-            }
-            reply.done(exports);
-        });
+        Background.call(this::exports, reply);
     }
 
     private List<ExportInfo> exports() {
         List<ExportInfo> exports = new ArrayList<>();
-        new VolumePages(this::page)
+        client.volumePages()
                 .each(
                         false,
                         VolumeSelection.ALL,
@@ -86,13 +76,6 @@ public final class VolumeCatalog implements VolumeDirectory {
                             return true;
                         });
         return exports;
-    }
-
-    private Answer.Volumes page(Query.ListVolumes query) {
-        return switch (client.ask(query)) {
-            case Answer.Volumes page -> page;
-            case Answer other -> throw VolumeLookup.failure(other);
-        };
     }
 
     @Override
@@ -200,36 +183,30 @@ public final class VolumeCatalog implements VolumeDirectory {
 
     @Override
     public void findSourceUser(VolumeId volume, UUID token, Reply<SourceUser> reply) {
-        Thread.startVirtualThread(() -> {
-            try {
-                checkClaim(volume, token);
-            } catch (StorageException e) {
-                reply.failed(e.code(), String.valueOf(e.getMessage()));
-                return;
-            }
-            Shard shard = placements.of(volume);
-            shard.execute(() ->
-                    shard.sourceUser(volume)
-                            .ifPresentOrElse(
-                                    reply::done,
-                                    () ->
-                                            reply.failed(
-                                                    ErrorCode.UNAVAILABLE,
-                                                    "this server does not coordinate the volume")));
-        });
+        Shard shard = placements.of(volume);
+        Runnable find =
+                () ->
+                        shard.leases()
+                                .sourceUser(volume)
+                                .ifPresentOrElse(
+                                        reply::done,
+                                        () ->
+                                                reply.failed(
+                                                        ErrorCode.UNAVAILABLE,
+                                                        "this server does not coordinate the volume"));
+        Background.call(
+                () -> checkClaim(volume, token), Reply.then(_ -> shard.execute(find), reply));
     }
 
-    private void checkClaim(VolumeId volume, UUID token) {
-        Answer answer = client.ask(new Query.ListSources(Optional.of(volume)));
-        if (!(answer instanceof Answer.Sources(List<SourceStatus> sources))) {
-            throw VolumeLookup.failure(answer);
-        }
-        if (sources.stream()
+    private Done checkClaim(VolumeId volume, UUID token) {
+        Query query = new Query.ListSources(Optional.of(volume));
+        if (client.ask(query, Answer.Sources.class).sources().stream()
                 .flatMap(source -> source.row().claim().stream())
                 .noneMatch(claim -> claim.token().equals(token))) {
             throw new StorageException(
                     ErrorCode.DENIED, "this runner has not claimed the volume's source");
         }
+        return Done.DONE;
     }
 
     private static String volume(String name) {
@@ -311,7 +288,7 @@ public final class VolumeCatalog implements VolumeDirectory {
         // The volume may have lost its name between the lookup and the grant of its lease.
         Consumer<AttachedVolume> check =
                 attached -> {
-                    if (shard.withNewestNames(view.volume()).answersTo(volume(name))) {
+                    if (shard.leases().withNewestNames(view.volume()).answersTo(volume(name))) {
                         reply.done(attached);
                     } else {
                         attached.detach();

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.server.attach;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.time.Timeouts;
 import io.ashlar.dataplane.shard.Placements;
@@ -22,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -84,7 +82,7 @@ public final class VolumeLookup<K> {
             VolumeId volume = cached.view().volume().id();
             Shard shard = placements.of(volume);
             shard.execute(() -> {
-                if (shard.reaches(volume)) {
+                if (shard.leases().reaches(volume)) {
                     cached.unusedChecks().set(0);
                 } else if (cached.unusedChecks().incrementAndGet() >= MAX_UNUSED_CHECKS) {
                     attachedBefore.remove(key, cached);
@@ -121,7 +119,7 @@ public final class VolumeLookup<K> {
         Shard shard = placements.of(before.volume().id());
         shard.execute(() -> {
             VolumeView known = updated(before, shard);
-            if (shard.reaches(before.volume().id()) && suffices.test(known)) {
+            if (shard.leases().reaches(before.volume().id()) && suffices.test(known)) {
                 findUnlessReplaced(key, query, new Found(known, false, cached.namespace()), reply);
             } else {
                 findCurrent(key, query, reply);
@@ -132,10 +130,7 @@ public final class VolumeLookup<K> {
     /** Queries the group first, because the volume may have been deleted and recreated. */
     private void findUnlessReplaced(K key, Query query, Found cached, Reply<Found> reply) {
         CompletableFuture<Answer> lookup = new CompletableFuture<>();
-        ask(
-                query,
-                (code, message) -> lookup.complete(new Answer.Rejected(code, message)),
-                lookup::complete);
+        ask(query, lookup::complete);
         Answer none = new Answer.Rejected(ErrorCode.UNAVAILABLE, "no answer in time");
         var _ =
                 lookup.completeOnTimeout(none, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
@@ -156,13 +151,14 @@ public final class VolumeLookup<K> {
     private static VolumeView updated(VolumeView view, Shard shard) {
         Publications cached = view.volume().publications();
         Publications newest =
-                shard.publications(view.volume().id())
+                shard.leases()
+                        .publications(view.volume().id())
                         .filter(served -> served.changes() > cached.changes())
                         .orElse(cached);
         return with(
                 view,
-                shard.withNewestNames(view.volume()).withPublications(newest),
-                view.snapshots().stream().filter(shard::keepsName).toList());
+                shard.leases().withNewestNames(view.volume()).withPublications(newest),
+                view.snapshots().stream().filter(shard.leases()::keepsName).toList());
     }
 
     /** Returns a copy of a cached view with these publications. */
@@ -183,7 +179,7 @@ public final class VolumeLookup<K> {
 
     /** Runs a query for one volume, and waits for the metadata group. */
     private void findCurrent(K key, Query query, Reply<Found> reply) {
-        ask(query, reply::failed, answer -> answered(key, answer, reply));
+        ask(query, answer -> answered(key, answer, reply));
     }
 
     private void answered(K key, Answer answer, Reply<Found> reply) {
@@ -201,24 +197,9 @@ public final class VolumeLookup<K> {
         }
     }
 
-    private void ask(Query query, BiConsumer<ErrorCode, String> failed, Consumer<Answer> use) {
-        Thread.startVirtualThread(() -> {
-            Answer answer;
-            try {
-                answer = metadata.apply(query);
-            } catch (StorageException e) {
-                failed.accept(e.code(), String.valueOf(e.getMessage()));
-                return;
-            }
-            use.accept(answer);
-        });
-    }
-
-    /** Converts a rejection or an unexpected answer into an exception. */
-    static StorageException failure(Answer answer) {
-        return answer instanceof Answer.Rejected rejected
-                ? new StorageException(rejected.code(), rejected.message())
-                : new StorageException(
-                        ErrorCode.UNAVAILABLE, "the metadata group answered " + answer);
+    private void ask(Query query, Consumer<Answer> use) {
+        Background.call(
+                () -> metadata.apply(query),
+                Reply.of(use, (code, message) -> use.accept(new Answer.Rejected(code, message))));
     }
 }

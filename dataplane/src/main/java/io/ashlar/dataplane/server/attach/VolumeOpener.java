@@ -59,13 +59,15 @@ public final class VolumeOpener {
                         client);
         Shard shard = placements.of(view.volume().id());
         shard.execute(() -> {
-            if (shard.reaches(view.volume().id())) {
-                shard.attach(view, publication, reply); // no takeover, so no queueing
+            if (shard.leases().reaches(view.volume().id())) {
+                shard.leases().attach(view, publication, reply); // no takeover, so no queueing
             } else {
                 attaching.add(
                         weight(view),
                         reply,
-                        inTurn -> shard.execute(() -> shard.attach(view, publication, inTurn)));
+                        inTurn ->
+                                shard.execute(
+                                        () -> shard.leases().attach(view, publication, inTurn)));
             }
         });
     }

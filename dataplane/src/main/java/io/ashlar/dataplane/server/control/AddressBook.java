@@ -61,7 +61,7 @@ public final class AddressBook implements PeerDialer {
     }
 
     @Override
-    public synchronized AutoCloseable dial(
+    public synchronized Runnable dial(
             ServerId server, int shard, EventLoop loop, LinkHandler<ToPeer, FromPeer> handler) {
         Dial dial = new Dial(server, shard, loop, handler);
         dials.add(dial);
@@ -69,10 +69,10 @@ public final class AddressBook implements PeerDialer {
         if (address != null) {
             dial.at(address);
         } // otherwise update() dials once the address is known
-        return dial;
+        return dial::close;
     }
 
-    private final class Dial implements AutoCloseable {
+    private final class Dial {
 
         private final ServerId server;
         private final int shard;
@@ -97,8 +97,7 @@ public final class AddressBook implements PeerDialer {
             connector.start();
         }
 
-        @Override
-        public void close() {
+        void close() {
             synchronized (AddressBook.this) {
                 dials.remove(this);
                 if (connector != null) {

@@ -62,8 +62,7 @@ public final class DeletedVolumes {
 
     private boolean beginPass() {
         for (Shard shard : shards) {
-            unchecked.addAll(
-                    shard.loop().submit(shard::knownVolumes).syncUninterruptibly().getNow());
+            unchecked.addAll(shard.call(shard.leases()::known));
         }
         return true;
     }
@@ -77,7 +76,7 @@ public final class DeletedVolumes {
             return false;
         }
         Shard shard = placements.of(volume);
-        shard.execute(() -> shard.remove(volume));
+        shard.execute(() -> shard.leases().remove(volume));
         return true;
     }
 }

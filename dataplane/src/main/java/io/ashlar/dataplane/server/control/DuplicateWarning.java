@@ -8,10 +8,8 @@ import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.ServerRow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 
 /**
  * Notifies a running server that a second process tried to register under the same server name and
@@ -28,19 +26,15 @@ public final class DuplicateWarning implements LinkHandler<ToPeer, FromPeer> {
     /**
      * Connects to the process that is registered under this server's name. {@link IncomingLinks} in
      * that process logs the connection as a duplicate.
-     *
-     * @param connect a function that opens a link, and returns an action that closes it
      */
     public static void send(
-            MetadataClient client,
-            ServerId self,
-            BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> connect) {
+            MetadataClient client, ServerId self, ReachabilityCheck.Dialler dialler) {
         if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
             found.servers().stream()
                     .filter(row -> row.id().equals(self))
                     .forEach(row -> {
                         DuplicateWarning warning = new DuplicateWarning();
-                        Runnable close = connect.apply(row, warning);
+                        Runnable close = dialler.dial(row, warning);
                         warning.over
                                 .completeOnTimeout(false, TIMEOUT_SECONDS, TimeUnit.SECONDS)
                                 .join();
@@ -55,13 +49,7 @@ public final class DuplicateWarning implements LinkHandler<ToPeer, FromPeer> {
     }
 
     @Override
-    public void received(PeerLink<ToPeer> link, FromPeer message) {}
-
-    @Override
     public void failed(String reason) {
         over.complete(false);
     }
-
-    @Override
-    public void down(PeerLink<ToPeer> link, String reason) {}
 }

@@ -84,10 +84,7 @@ public final class LeaseFollower {
         List<MisplacedLease> misplaced = new ArrayList<>();
         for (Shard shard : shards) {
             misplaced.addAll(
-                    shard.loop()
-                            .submit(() -> shard.misplacedLeases(delay, inService))
-                            .syncUninterruptibly()
-                            .getNow());
+                    shard.call(() -> shard.leases().misplaced(delay, inService::contains)));
         }
         return misplaced;
     }

@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.server.control;
 
-import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
@@ -100,16 +98,6 @@ public final class Maintenance {
         return servers.changed();
     }
 
-    private Avoided avoided() {
-        return switch (client.ask(new Query.ShowAvoided())) {
-            case Answer.Avoidance(Avoided avoided) -> avoided;
-            case Answer other ->
-                    throw new StorageException(
-                            ErrorCode.UNAVAILABLE,
-                            "the metadata leader does not say what to avoid: " + other);
-        };
-    }
-
     private boolean listServers() {
         if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
             addresses.update(found.servers());
@@ -124,12 +112,12 @@ public final class Maintenance {
                             .filter(ServerRow::inMaintenance)
                             .map(ServerRow::id)
                             .collect(Collectors.toSet());
-            Avoided avoided = avoided();
+            Avoided avoided = client.ask(new Query.ShowAvoided(), Answer.Avoidance.class).avoided();
             for (Shard shard : shards) {
                 shard.execute(() -> {
-                    shard.avoidForReads(slow);
-                    shard.maintenance(inMaintenance);
-                    shard.avoid(avoided, alive);
+                    shard.liveness().slowDevices(slow);
+                    shard.liveness().maintenance(inMaintenance);
+                    shard.liveness().judged(avoided, alive);
                 });
             }
             return true;
@@ -161,7 +149,7 @@ public final class Maintenance {
     public void followPlans() {
         Set<VolumeId> unsettled = new LinkedHashSet<>();
         for (Shard shard : shards) {
-            unsettled.addAll(shard.loop().submit(shard::unsettled).syncUninterruptibly().getNow());
+            unsettled.addAll(shard.call(shard.leases()::unsettled));
         }
         if (notices.work()
                 && client.ask(new Query.ListReplanned(self)) instanceof Answer.Volumes found) {

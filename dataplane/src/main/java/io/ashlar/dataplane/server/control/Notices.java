@@ -11,12 +11,11 @@ import java.util.function.ToLongFunction;
 /**
  * Lets periodic tasks skip metadata queries whose answers have not changed. Each heartbeat reply
  * carries a {@link Notice} with change counters, and a query is repeated only when its counter has
- * changed. While the replies carry no notice, every query is sent. Thread-safe.
+ * changed. While the replies carry no notice, as after an election, every query is sent.
+ * Thread-safe.
  */
 public final class Notices {
     private volatile Optional<Notice> last = Optional.empty();
-
-    private volatile boolean answered;
 
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
@@ -31,17 +30,11 @@ public final class Notices {
     public void heard(Optional<Notice> notice) {
         Optional<Notice> before = last;
         last = notice;
-        answered = true;
         for (Watcher watcher : watchers) {
             if (!before.map(watcher.part).equals(notice.map(watcher.part))) {
                 watcher.wake.run();
             }
         }
-    }
-
-    /** Returns whether heartbeats are answered without a notice. */
-    public boolean unsupported() {
-        return answered && last.isEmpty();
     }
 
     /** Returns whether some volume may need maintenance by this server. */

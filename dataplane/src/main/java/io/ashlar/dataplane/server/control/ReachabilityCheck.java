@@ -180,11 +180,5 @@ public final class ReachabilityCheck implements AutoCloseable {
         public void failed(String reason) {
             ended(this, Optional.of(reason));
         }
-
-        @Override
-        public void received(PeerLink<ToPeer> link, FromPeer message) {}
-
-        @Override
-        public void down(PeerLink<ToPeer> link, String reason) {}
     }
 }

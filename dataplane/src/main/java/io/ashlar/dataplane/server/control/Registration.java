@@ -95,9 +95,7 @@ public final class Registration {
     }
 
     private void register() {
-        if (client.submit(register) instanceof Answer.Rejected rejected) {
-            throw new StorageException(rejected.code(), rejected.message());
-        }
+        Answer _ = client.submit(register, Answer.class);
     }
 
     /**

@@ -8,7 +8,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Passes the bad blocks that a scrub found to the volume's coordinator, which repairs them. If the
@@ -27,9 +26,7 @@ public class ScrubReports {
 
     void bad(MirrorId mirror, VolumeId volume, StoreAnswer.Corrupt found) {
         Shard shard = placements.of(volume);
-        CompletableFuture<Boolean> told = new CompletableFuture<>();
-        shard.execute(() -> told.complete(shard.mirrors().scrubbed(mirror, found)));
-        boolean heard = told.join();
+        boolean heard = shard.call(() -> shard.mirrors().scrubbed(mirror, found));
         if (client.ask(new Query.ReadVolume(volume)) instanceof Answer.Volume v) {
             // A mirror may still have a session with a coordinator that is gone, so also check that
             // the volume has a lease holder.

@@ -148,23 +148,11 @@ final class Neighbour implements LinkHandler<ToPeer, FromPeer> {
         }
     }
 
-    @Override
-    public void received(PeerLink<ToPeer> link, FromPeer message) {}
-
     private final class SmallPackets implements LinkHandler<ToPeer, FromPeer> {
 
         @Override
         public void ponged(PeerLink<ToPeer> link) {
             history.pongedWithSmallPackets();
         }
-
-        @Override
-        public void up(PeerLink<ToPeer> link) {}
-
-        @Override
-        public void received(PeerLink<ToPeer> link, FromPeer message) {}
-
-        @Override
-        public void down(PeerLink<ToPeer> link, String reason) {}
     }
 }

@@ -4,14 +4,15 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.dataplane.server.control.ServerList;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public final class DeviceGenerations {
     }
 
     private Map<DeviceId, DeviceGeneration> registered() {
-        return ServerList.read(client).devices().stream()
+        return client.ask(new Query.ListServers(), Answer.Servers.class).devices().stream()
                 .collect(Collectors.toMap(DeviceRow::id, DeviceRow::generation));
     }
 

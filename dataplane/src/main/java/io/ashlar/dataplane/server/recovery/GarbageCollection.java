@@ -231,9 +231,8 @@ public final class GarbageCollection {
         Set<MirrorId> needed = new HashSet<>();
         for (int from = 0; from < unlisted.size(); from += UnlistedMirror.MAX_PER_QUERY) {
             int to = Math.min(unlisted.size(), from + UnlistedMirror.MAX_PER_QUERY);
-            needed.addAll(
-                    MirrorQueries.ask(
-                            client, new Query.SelectNeededMirrors(unlisted.subList(from, to))));
+            Query query = new Query.SelectNeededMirrors(unlisted.subList(from, to));
+            needed.addAll(client.ask(query, Answer.Mirrors.class).mirrors());
         }
         return needed;
     }

@@ -28,11 +28,7 @@ public final class HostedMirrors implements MirrorInventory {
     public Map<MirrorId, HostedMirror> read() {
         Map<MirrorId, HostedMirror> all = new HashMap<>();
         for (Shard shard : shards) {
-            shard.loop()
-                    .submit(() -> shard.mirrors().describe())
-                    .syncUninterruptibly()
-                    .getNow()
-                    .forEach(mirror -> all.put(mirror.id(), mirror));
+            shard.call(shard.mirrors()::describe).forEach(mirror -> all.put(mirror.id(), mirror));
         }
         return all;
     }

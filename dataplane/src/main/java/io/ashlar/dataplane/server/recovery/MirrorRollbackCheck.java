@@ -42,7 +42,6 @@ public final class MirrorRollbackCheck implements GarbageCollection.RollbackChec
     private final Placements placements;
     private final Devices hosted;
     private final Function<DeviceStore, Path> directories;
-    private final Notices notices;
     private final Notices.Topic servers;
     private long notBefore = System.nanoTime();
 
@@ -62,7 +61,6 @@ public final class MirrorRollbackCheck implements GarbageCollection.RollbackChec
         this.placements = placements;
         this.hosted = hosted;
         this.directories = directories;
-        this.notices = notices;
         this.servers = notices.topic(Notice::servers);
     }
 
@@ -79,10 +77,10 @@ public final class MirrorRollbackCheck implements GarbageCollection.RollbackChec
         return Set.copyOf(everChecked);
     }
 
-    /** Also true if the metadata group's version allows no check. Thread-safe. */
+    /** Thread-safe. */
     @Override
     public boolean covers(List<DeviceId> devices) {
-        return notices.unsupported() || everChecked.containsAll(devices);
+        return everChecked.containsAll(devices);
     }
 
     /** Thread-safe. */
@@ -135,13 +133,10 @@ public final class MirrorRollbackCheck implements GarbageCollection.RollbackChec
                 .collect(Collectors.groupingBy(member -> placements.of(member.volume())))
                 .forEach((shard, some) ->
                         found.addAll(
-                                shard.loop()
-                                        .submit(() ->
-                                                some.stream()
-                                                        .filter(shard.mirrors()::lacksFlushedData)
-                                                        .toList())
-                                        .syncUninterruptibly()
-                                        .getNow()));
+                                shard.call(() ->
+                                        some.stream()
+                                                .filter(shard.mirrors()::lacksFlushedData)
+                                                .toList())));
         return found;
     }
 }

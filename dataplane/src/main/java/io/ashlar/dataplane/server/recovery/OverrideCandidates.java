@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server.recovery;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.shard.HostedMirror;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.MirrorContent;
@@ -31,7 +32,7 @@ public final class OverrideCandidates {
 
     /** Asks which of this server's mirrors belong to extents without a reachable in-sync mirror. */
     List<MirrorId> list() {
-        return MirrorQueries.ask(client, new Query.ListOverrideCandidates(self));
+        return client.ask(new Query.ListOverrideCandidates(self), Answer.Mirrors.class).mirrors();
     }
 
     /**

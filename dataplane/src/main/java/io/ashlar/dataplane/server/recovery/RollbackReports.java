@@ -75,15 +75,11 @@ public final class RollbackReports {
     }
 
     /**
-     * Treats a refusal as temporary: after each election, the metadata peers must first confirm
-     * that they support rollback reports.
+     * Treats a refusal as temporary: after each election, a leader of release 0.3.0 refuses until
+     * its peers have answered.
      */
     private static StorageException failure(DeviceId device, Answer answer) {
-        return failure(
-                device, answer instanceof Answer.Rejected no ? no.message() : answer.toString());
-    }
-
-    private static StorageException failure(DeviceId device, String reason) {
+        Object reason = answer instanceof Answer.Rejected no ? no.message() : answer;
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
                 "device %s cannot be checked for a rollback, or its rollback cannot be recorded yet: %s"

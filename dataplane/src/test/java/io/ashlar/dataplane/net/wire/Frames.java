@@ -1,6 +1,8 @@
 package io.ashlar.dataplane.net.wire;
 
 import io.ashlar.common.block.Checksum;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.net.Side;
@@ -52,6 +54,37 @@ public final class Frames {
             }
             default -> throw new IllegalArgumentException("no frame for " + content);
         };
+    }
+
+    /** The frame of a message in the current version. */
+    public static byte[] encode(Object message) {
+        return of(WireCodec.VERSION, message, FrameType.HELLO);
+    }
+
+    /** The request in exactly one frame of the current version. */
+    public static ToPeer decodeRequest(byte[] frame) {
+        return only(frame, ToPeer.class);
+    }
+
+    /** The reply in exactly one frame of the current version. */
+    public static FromPeer decodeReply(byte[] frame) {
+        return only(frame, FromPeer.class);
+    }
+
+    private static <M> M only(byte[] frame, Class<M> type) {
+        List<Object> contents = decode(WireCodec.VERSION, frame);
+        if (contents.size() != 1
+                || !type.isInstance(contents.getFirst())
+                || frame.length != length(frame)) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "not exactly one frame of that direction");
+        }
+        return type.cast(contents.getFirst());
+    }
+
+    private static int length(byte[] frame) {
+        ByteBuffer header = ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN);
+        return FrameHeader.BYTES + header.getInt(40) + header.getInt(44);
     }
 
     private static byte[] bytes(FrameWriter out) {

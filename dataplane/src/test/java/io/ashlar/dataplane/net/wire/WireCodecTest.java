@@ -42,11 +42,11 @@ class WireCodecTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             RandomMessages random = new RandomMessages(seed);
             for (ToPeer message : random.requests()) {
-                ToPeer back = WireCodec.decodeRequest(WireCodec.encode(message));
+                ToPeer back = Frames.decodeRequest(Frames.encode(message));
                 assertTrue(DeepEquality.same(message, back), "seed " + seed + ": " + message);
             }
             for (FromPeer message : random.replies()) {
-                FromPeer back = WireCodec.decodeReply(WireCodec.encode(message));
+                FromPeer back = Frames.decodeReply(Frames.encode(message));
                 assertTrue(DeepEquality.same(message, back), "seed " + seed + ": " + message);
             }
         }
@@ -79,10 +79,10 @@ class WireCodecTest {
 
     @Test
     void theLargestRecordFitsAFrameAndALargerOneDoesNot() {
-        byte[] frame = WireCodec.encode(write(WireCodec.MAX_BLOCKS));
+        byte[] frame = Frames.encode(write(WireCodec.MAX_BLOCKS));
         assertEquals(64 + 32 + 256 * 4 + (1 << 20), frame.length);
         ToMirror tooLarge = write(WireCodec.MAX_BLOCKS + 1);
-        assertThrows(IllegalArgumentException.class, () -> WireCodec.encode(tooLarge));
+        assertThrows(IllegalArgumentException.class, () -> Frames.encode(tooLarge));
     }
 
     private ToMirror write(int blocks) {
@@ -95,23 +95,23 @@ class WireCodecTest {
     void aCopyThatIsStaleAllOverTakesEightBytes() {
         BlockSet all = new BlockSet();
         all.add(new BlockRange(0, 1 << 22));
-        byte[] frame = WireCodec.encode(messages.from(new MirrorReply.Changed(1, all)));
+        byte[] frame = Frames.encode(messages.from(new MirrorReply.Changed(1, all)));
         assertEquals(64 + 8, frame.length);
     }
 
     @Test
     void theWorstSetOfAWholeExtentFitsAFrame() {
         BlockSet worst = new BlockSet();
-        for (int page = 0; page < WireCodec.MAX_SET_PAGES; page++) {
+        for (int page = 0; page < BlockSetCodec.MAX_PAGES; page++) {
             worst.addPage(page, new long[] {page | 1, 0, 0, 1});
         }
         FromMirror message = messages.from(new MirrorReply.Changed(1, worst));
-        byte[] frame = WireCodec.encode(message);
-        assertEquals(64 + 40 * WireCodec.MAX_SET_PAGES, frame.length);
-        assertTrue(DeepEquality.same(message, WireCodec.decodeReply(frame)));
+        byte[] frame = Frames.encode(message);
+        assertEquals(64 + 40 * BlockSetCodec.MAX_PAGES, frame.length);
+        assertTrue(DeepEquality.same(message, Frames.decodeReply(frame)));
 
-        worst.addPage(WireCodec.MAX_SET_PAGES, new long[] {1, 0, 0, 0});
-        assertThrows(IllegalArgumentException.class, () -> WireCodec.encode(message));
+        worst.addPage(BlockSetCodec.MAX_PAGES, new long[] {1, 0, 0, 0});
+        assertThrows(IllegalArgumentException.class, () -> Frames.encode(message));
     }
 
     @Test
@@ -121,8 +121,8 @@ class WireCodecTest {
             Change change = new Change.Data(new BlockRange(0, 60), Payload.zeros(60));
             records.add(new JournalRecord.Write(new Position(1, seq), change, 0));
         }
-        byte[] frame = WireCodec.encode(messages.from(new MirrorReply.Tail(1, records)));
-        MirrorReply back = ((FromMirror) WireCodec.decodeReply(frame)).reply();
+        byte[] frame = Frames.encode(messages.from(new MirrorReply.Tail(1, records)));
+        MirrorReply back = ((FromMirror) Frames.decodeReply(frame)).reply();
         assertEquals(
                 records.subList(0, 4), assertInstanceOf(MirrorReply.Tail.class, back).records());
     }
@@ -136,25 +136,24 @@ class WireCodecTest {
                                 1, RunQuery.current(new BlockRange(0, (1 << 22) + 1))));
         for (MirrorRequest request : tooMuch) {
             ToMirror message = messages.to(request);
-            assertThrows(IllegalArgumentException.class, () -> WireCodec.encode(message));
+            assertThrows(IllegalArgumentException.class, () -> Frames.encode(message));
         }
     }
 
     @Test
     void aLongMessageIsCutRatherThanRefused() {
         String text = "ü".repeat(5000);
-        byte[] frame = WireCodec.encode(messages.from(new MirrorReply.Failed(ErrorCode.IO, text)));
+        byte[] frame = Frames.encode(messages.from(new MirrorReply.Failed(ErrorCode.IO, text)));
         assertEquals(
                 new MirrorReply.Failed(ErrorCode.IO, text.substring(0, 1000)),
-                ((FromMirror) WireCodec.decodeReply(frame)).reply());
+                ((FromMirror) Frames.decodeReply(frame)).reply());
     }
 
     @Test
     void aBlockThatChangedInTransitIsRefused() {
-        byte[] frame = WireCodec.encode(messages.from(new MirrorReply.Blocks(1, Payload.zeros(3))));
+        byte[] frame = Frames.encode(messages.from(new MirrorReply.Blocks(1, Payload.zeros(3))));
         frame[frame.length - Blocks.SIZE - 1] ^= 1;
-        StorageException e =
-                assertThrows(StorageException.class, () -> WireCodec.decodeReply(frame));
+        StorageException e = assertThrows(StorageException.class, () -> Frames.decodeReply(frame));
         assertEquals(ErrorCode.CORRUPT, e.code());
     }
 
@@ -162,17 +161,15 @@ class WireCodecTest {
     void aPayloadThatWasCorruptBeforeItWasSentIsNotGivenNewChecksums() {
         Payload payload = Payload.zeros(1);
         payload.bytes()[100] = 1;
-        byte[] frame = WireCodec.encode(messages.from(new MirrorReply.Blocks(1, payload)));
-        StorageException e =
-                assertThrows(StorageException.class, () -> WireCodec.decodeReply(frame));
+        byte[] frame = Frames.encode(messages.from(new MirrorReply.Blocks(1, payload)));
+        StorageException e = assertThrows(StorageException.class, () -> Frames.decodeReply(frame));
         assertEquals(ErrorCode.CORRUPT, e.code());
     }
 
     @Test
     void aRequestIsNoReply() {
-        byte[] frame = WireCodec.encode(messages.to(new MirrorRequest.Release()));
-        StorageException e =
-                assertThrows(StorageException.class, () -> WireCodec.decodeReply(frame));
+        byte[] frame = Frames.encode(messages.to(new MirrorRequest.Release()));
+        StorageException e = assertThrows(StorageException.class, () -> Frames.decodeReply(frame));
         assertEquals(ErrorCode.INVALID, e.code());
     }
 }

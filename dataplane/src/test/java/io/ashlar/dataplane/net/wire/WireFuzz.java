@@ -23,8 +23,8 @@ public final class WireFuzz implements FuzzTarget {
     public List<byte[]> seeds() {
         List<byte[]> seeds = new ArrayList<>();
         RandomMessages messages = new RandomMessages(7);
-        messages.requests().forEach(message -> seed(seeds, 0x62, WireCodec.encode(message)));
-        messages.replies().forEach(message -> seed(seeds, 0x63, WireCodec.encode(message)));
+        messages.requests().forEach(message -> seed(seeds, 0x62, Frames.encode(message)));
+        messages.replies().forEach(message -> seed(seeds, 0x63, Frames.encode(message)));
         return seeds;
     }
 
@@ -99,11 +99,11 @@ public final class WireFuzz implements FuzzTarget {
             byte[] once;
             byte[] twice;
             if (replies) {
-                once = WireCodec.encode(WireCodec.decode(header, body, WireCodec::takeReply));
-                twice = WireCodec.encode(WireCodec.decodeReply(once));
+                once = Frames.encode(WireCodec.decode(header, body, WireCodec::takeReply));
+                twice = Frames.encode(Frames.decodeReply(once));
             } else {
-                once = WireCodec.encode(WireCodec.decode(header, body, WireCodec::takeRequest));
-                twice = WireCodec.encode(WireCodec.decodeRequest(once));
+                once = Frames.encode(WireCodec.decode(header, body, WireCodec::takeRequest));
+                twice = Frames.encode(Frames.decodeRequest(once));
             }
             if (!Arrays.equals(once, twice)) {
                 throw new AssertionError(header + " has two meanings");
