@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.UUID;
@@ -38,7 +37,7 @@ public final class ClaimTable {
     private final Consumer<Runnable> settle;
     private final int maxPaths;
 
-    /** Each host, under every {@linkplain HostIdentity#keys key} of its paths. */
+    /** The hosts, by {@link HostIdentity#key}. */
     private final Map<UUID, Host> hosts = new HashMap<>();
 
     private final Set<Long> valid = new HashSet<>();
@@ -78,22 +77,12 @@ public final class ClaimTable {
 
     /** Returns the number of hosts that have a path. */
     int hosts() {
-        return Set.copyOf(hosts.values()).size();
-    }
-
-    /**
-     * Returns the host that has one of these keys, or a new one. During an upgrade, the keys can
-     * show that two hosts are the same.
-     */
-    private Host hostWith(List<UUID> keys) {
-        List<Host> known =
-                keys.stream().map(hosts::get).filter(Objects::nonNull).distinct().toList();
-        Host host = known.isEmpty() ? new Host() : known.getFirst();
-        known.stream().skip(1).forEach(host::absorb);
-        return host;
+        return hosts.size();
     }
 
     private final class Host {
+
+        private final UUID key;
 
         /** In the order of their registration. */
         private final List<Path> paths = new ArrayList<>();
@@ -112,29 +101,17 @@ public final class ClaimTable {
 
         private HostLosses losses = HostLosses.NONE;
 
+        Host(UUID key) {
+            this.key = key;
+        }
+
         void add(Path path, boolean claimIfFree) {
-            include(path);
+            paths.add(path);
+            path.host = this;
             if (claimIfFree && owner == null) {
                 grant(reserveFor(path));
             }
             serveNext();
-        }
-
-        private void include(Path path) {
-            paths.add(path);
-            path.host = this;
-            path.keys.forEach(key -> hosts.put(key, this));
-        }
-
-        /** Takes over another host's paths. Its claim becomes void, and its requests stay. */
-        void absorb(Host other) {
-            if (other.owner != null && !valid.contains(other.claim)) {
-                waiting.add(other.owner);
-            }
-            other.release();
-            waiting.addAll(other.waiting);
-            other.paths.forEach(this::include);
-            losses = losses.merge(other.losses);
         }
 
         void remove(Path path) {
@@ -143,10 +120,8 @@ public final class ClaimTable {
             if (path.equals(owner)) {
                 release();
             }
-            for (UUID key : path.keys) {
-                if (paths.stream().noneMatch(other -> other.keys.contains(key))) {
-                    hosts.remove(key);
-                }
+            if (paths.isEmpty()) {
+                hosts.remove(key);
             }
             serveNext();
         }
@@ -227,7 +202,6 @@ public final class ClaimTable {
         /** Present while the path is registered. */
         private @Nullable Host host;
 
-        private List<UUID> keys = List.of();
         private @Nullable PathStatus reported;
 
         Path(PathRegistry.Listener listener, boolean local) {
@@ -242,8 +216,7 @@ public final class ClaimTable {
                 return;
             }
             pathCount++;
-            keys = identity.keys();
-            Host found = hostWith(keys);
+            Host found = hosts.computeIfAbsent(identity.key(), Host::new);
             found.losses = found.losses.merge(losses);
             found.add(this, claimIfFree);
         }

@@ -44,11 +44,11 @@ class ClaimsTest {
         return arrive((_, reply) -> reply.done(pair.route(true)), host, isNew);
     }
 
-    /** Returns a forwarded path, whose host is known only by its id. */
+    /** Returns a forwarded path. */
     private ManualPath remote() {
         return arrive(
                 (_, reply) -> pair.forwarder.open(Pair.VOLUME, "v", Pair.HOLDER, reply),
-                new HostIdentity(HOST.id(), Optional.empty()),
+                HOST,
                 true);
     }
 
@@ -129,43 +129,6 @@ class ClaimsTest {
 
         assertEquals(2, pair.content[0]);
         assertEquals(1, old.challenges);
-    }
-
-    @Test
-    void aPathWithBothKeysJoinsAHostKnownByNameAndOneKnownById() {
-        ManualPath beforeReboot = local(host(1, 2), true);
-        ManualPath withoutName = remote();
-        assertEquals(2, pair.claims.hosts());
-        ManualPath next = local();
-        assertEquals(1, pair.claims.hosts());
-        next.write(2);
-        takeClaim(next);
-
-        beforeReboot.write(1);
-        withoutName.write(1);
-        settle();
-
-        assertEquals(2, pair.content[0]);
-        List.of(beforeReboot, withoutName, next).forEach(path -> path.volume.detach());
-        settle();
-        assertEquals(0, pair.claims.hosts());
-    }
-
-    @Test
-    void aClaimThatIsBeingGrantedWhenHostsAreJoinedIsGrantedAgain() {
-        remote();
-        ManualPath waiting = local(host(1, 2), false);
-        List<Runnable> settling = new ArrayList<>();
-        pair.settling = settling::add;
-        Pair.Got<Done> write = waiting.write(1);
-        local();
-        pair.passTime(TERM);
-
-        settling.forEach(Runnable::run);
-        waiting.answer();
-        settle();
-
-        assertDone(write);
     }
 
     @Test
