@@ -21,7 +21,7 @@ final class BlockStatusQuery implements Reply<List<Allocation>> {
     private final Reply<List<ContextStatus>> reply;
     private final List<ContextStatus> found = new ArrayList<>();
 
-    private BlockStatusQuery(
+    BlockStatusQuery(
             AttachedVolume volume,
             RequestHeader request,
             Session session,
@@ -34,20 +34,12 @@ final class BlockStatusQuery implements Reply<List<Allocation>> {
         this.reply = reply;
     }
 
-    static void begin(
-            AttachedVolume volume,
-            RequestHeader request,
-            Session session,
-            List<Integer> ids,
-            Reply<List<ContextStatus>> reply) {
-        new BlockStatusQuery(volume, request, session, ids, reply).ask();
-    }
-
     private String context() {
         return session.context(ids.get(found.size()));
     }
 
-    private void ask() {
+    /** Queries the next context. */
+    void ask() {
         if (context().equals(ContextRequest.ALLOCATION)) {
             volume.allocation(request.offset(), request.length(), this);
         } else {

@@ -41,6 +41,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,7 +94,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         this.client = new AccessRules.Client(peer, Optional.empty());
         NbdLimits limits = service.limits();
         this.reader = HandshakeReader.fromStart(limits.optionBytes());
-        this.handshake = Handshake.plain(tls, this::access, limits.options());
+        this.handshake = new Handshake(tls, this::access, limits.options());
     }
 
     /**
@@ -203,17 +206,11 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private <T> Reply<T> answer(Function<T, HandshakeInput> input) {
-        return new Reply<>() {
-            @Override
-            public void done(T result) {
-                answered(input.apply(result));
-            }
+        return Reply.of(result -> answered(input.apply(result)), this::failed);
+    }
 
-            @Override
-            public void failed(ErrorCode code, String message) {
-                answered(new HandshakeInput.Failed(code, message));
-            }
-        };
+    private void failed(ErrorCode code, String message) {
+        answered(new HandshakeInput.Failed(code, message));
     }
 
     private void answered(HandshakeInput input) {
@@ -227,20 +224,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private void attach(String name) {
         clientWaits();
-        service.directory()
-                .attach(
-                        name,
-                        new Reply<>() {
-                            @Override
-                            public void done(AttachedVolume volume) {
-                                channel.eventLoop().execute(() -> moveTo(volume));
-                            }
-
-                            @Override
-                            public void failed(ErrorCode code, String message) {
-                                answered(new HandshakeInput.Failed(code, message));
-                            }
-                        });
+        Consumer<AttachedVolume> move = volume -> channel.eventLoop().execute(() -> moveTo(volume));
+        service.directory().attach(name, Reply.of(move, this::failed));
     }
 
     private void moveTo(AttachedVolume volume) {
@@ -321,8 +306,20 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         channel.pipeline().addFirst("tls", ssl);
     }
 
+    /** Returns the client's verified certificate chain, which is empty if it sent none. */
+    private List<X509Certificate> clientCertificates() {
+        try {
+            SSLSession session = channel.pipeline().get(SslHandler.class).engine().getSession();
+            return Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
+        }
+    }
+
     private void tlsStarted() {
-        List<X509Certificate> chain = TlsPeer.chain(channel.pipeline());
+        List<X509Certificate> chain = clientCertificates();
         if (!chain.isEmpty()) {
             client = new AccessRules.Client(client.address(), Optional.of(chain.getFirst()));
             rules = rules.forCertificate(chain, handshake.isClusterProcess());

@@ -17,18 +17,7 @@ import java.time.Duration;
  *     closed; the limit grows by four for each export that is listed to the client
  * @param optionBytes the length of the longest option that is read; longer ones are refused. At
  *     least 8 KiB
- * @param requests the most requests in flight on one connection; further ones wait in the socket
- * @param connectionBytes the most payload bytes in flight on one connection; at least the size of
- *     the longest request
- * @param serverBytes the most payload bytes in flight on all connections together. Writes that wait
- *     for copies may hold twice as many in addition
- * @param ownBytes the payload bytes that each connection may always hold; they do not count towards
- *     {@code serverBytes}
- * @param spareBytes the size of a reserve in addition to {@code serverBytes}. A connection that
- *     holds no more than {@code ownBytes} may use it for one request at a time, and so makes
- *     progress even while stalled clients use up {@code serverBytes}
- * @param stallTime the time within which a client that holds payload bytes must transfer 1 MiB or
- *     finish its transfer; otherwise it is dropped if other clients are waiting for bytes
+ * @param inFlight the limits on requests in flight, which apply to all front ends of a server
  * @param silence how long a client's machine may acknowledge nothing before the connection is
  *     dropped, because the client may have moved to another server. Detection takes up to 1.5 times
  *     as long. At least 1 s
@@ -39,12 +28,7 @@ public record NbdLimits(
         Duration handshakeTime,
         int options,
         int optionBytes,
-        int requests,
-        long connectionBytes,
-        long serverBytes,
-        long ownBytes,
-        long spareBytes,
-        Duration stallTime,
+        InFlightLimits inFlight,
         Duration silence) {
 
     /**
@@ -55,31 +39,21 @@ public record NbdLimits(
 
     /** Checks the bounds. */
     public NbdLimits {
-        if (connections < 1 || handshakes < 1 || options < 1 || requests < 1) {
+        if (connections < 1 || handshakes < 1 || options < 1) {
             throw new IllegalArgumentException("every limit must be positive");
         }
         if (optionBytes < 8192 || optionBytes > 1 << 20) {
             throw new IllegalArgumentException("optionBytes must be 8 KiB to 1 MiB");
         }
-        if (connectionBytes < ExportReply.MAX_PAYLOAD || serverBytes < connectionBytes) {
-            throw new IllegalArgumentException(
-                    "connectionBytes must hold a request of 32 MiB, serverBytes a connection's");
+        if (inFlight.connectionBytes() < ExportReply.MAX_PAYLOAD) {
+            throw new IllegalArgumentException("connectionBytes must hold a request of 32 MiB");
         }
-        if (ownBytes < 0 || spareBytes < 0) {
-            throw new IllegalArgumentException("ownBytes and spareBytes must not be negative");
-        }
-        if (!handshakeTime.isPositive() || !stallTime.isPositive()) {
+        if (!handshakeTime.isPositive()) {
             throw new IllegalArgumentException("times must be positive");
         }
         if (silence.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException("silence must be 1 s or more");
         }
-    }
-
-    /** Returns the limits on requests in flight, which apply to all front ends of a server. */
-    public InFlightLimits inFlight() {
-        return new InFlightLimits(
-                requests, connectionBytes, serverBytes, ownBytes, spareBytes, stallTime);
     }
 
     /** Returns the limits for this process's heap size. */
@@ -102,12 +76,13 @@ public record NbdLimits(
                 Duration.ofSeconds(10),
                 1 << 16,
                 16 << 10,
-                1024,
-                Math.min(serverBytes, 64L << 20),
-                serverBytes,
-                16 << 10,
-                serverBytes / 4,
-                Duration.ofSeconds(10),
+                new InFlightLimits(
+                        1024,
+                        Math.min(serverBytes, 64L << 20),
+                        serverBytes,
+                        16 << 10,
+                        serverBytes / 4,
+                        Duration.ofSeconds(10)),
                 Duration.ofSeconds(3));
     }
 }

@@ -386,12 +386,13 @@ final class Transmission implements BytePool.Holder {
                             exchange(request, cost, Transmission::sendSuccess));
             case FLUSH -> volume.flush(exchange(request, cost, Transmission::sendSuccess));
             case BLOCK_STATUS ->
-                    BlockStatusQuery.begin(
-                            volume,
-                            request,
-                            session,
-                            contexts,
-                            exchange(request, cost, Transmission::sendStatus));
+                    new BlockStatusQuery(
+                                    volume,
+                                    request,
+                                    session,
+                                    contexts,
+                                    exchange(request, cost, Transmission::sendStatus))
+                            .ask();
             case DISC -> throw new IllegalStateException("a disconnect is not submitted");
         }
     }

@@ -22,7 +22,8 @@ public final class EarlierSnapshots {
                 view.volume().name() + "@" + snapshot.name(),
                 snapshot.sizeBytes(),
                 Optional.of(view.volume().id()),
-                earlier);
+                earlier,
+                /* readOnly= */ false);
     }
 
     /**

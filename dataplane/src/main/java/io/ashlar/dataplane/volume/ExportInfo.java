@@ -27,14 +27,9 @@ public record ExportInfo(
         earlier = List.copyOf(earlier);
     }
 
-    /** Describes an export that leaves write access to the access rules. */
-    public ExportInfo(String name, long sizeBytes, Optional<VolumeId> id, List<String> earlier) {
-        this(name, sizeBytes, id, earlier, false);
-    }
-
     /** Describes a volume, or a snapshot without earlier ones. */
     public ExportInfo(String name, long sizeBytes, Optional<VolumeId> id) {
-        this(name, sizeBytes, id, List.of());
+        this(name, sizeBytes, id, List.of(), false);
     }
 
     /** Describes an export without a volume id. */

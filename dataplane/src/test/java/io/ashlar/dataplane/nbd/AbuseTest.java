@@ -151,7 +151,7 @@ class AbuseTest {
             greedy.add(client);
         }
         NbdLimits limits = NbdLimits.standard();
-        long most = limits.serverBytes() + greedy.size() * limits.ownBytes();
+        long most = limits.inFlight().serverBytes() + greedy.size() * limits.inFlight().ownBytes();
         Await.until(() -> server.metrics.counter("nbd.payload.bytes").getCount() > most / 4);
         assertTrue(server.metrics.counter("nbd.payload.bytes").getCount() <= most);
         for (RawClient client : greedy) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.front.InFlightLimits;
 import io.ashlar.dataplane.front.MemoryVolume;
 import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
@@ -198,12 +199,7 @@ class DepartedClientsTest {
                 Duration.ofSeconds(9),
                 16,
                 8192,
-                1,
-                32L * MIB,
-                32L * MIB,
-                0,
-                0,
-                Duration.ofSeconds(9),
+                new InFlightLimits(1, 32L * MIB, 32L * MIB, 0, 0, Duration.ofSeconds(9)),
                 Duration.ofSeconds(9));
     }
 
@@ -365,12 +361,7 @@ class DepartedClientsTest {
                         Duration.ofSeconds(9),
                         16,
                         8192,
-                        64,
-                        32L * MIB,
-                        64L * MIB,
-                        0,
-                        0,
-                        Duration.ofSeconds(9),
+                        new InFlightLimits(64, 32L * MIB, 64L * MIB, 0, 0, Duration.ofSeconds(9)),
                         Duration.ofSeconds(1));
         try (TestServer server = TestServer.limited(scratch, impatient)) {
             MemoryDirectory.Entry volume = server.directory.add("vol", 64L * MIB);

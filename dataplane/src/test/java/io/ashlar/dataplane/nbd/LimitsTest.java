@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.front.InFlightLimits;
 import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.ashlar.dataplane.nbd.protocol.Dialogue;
@@ -59,12 +60,7 @@ class LimitsTest {
                 wait,
                 16,
                 8192,
-                requests,
-                32L * MIB,
-                32L * MIB,
-                OWN,
-                spare,
-                stall,
+                new InFlightLimits(requests, 32L * MIB, 32L * MIB, OWN, spare, stall),
                 SILENCE);
     }
 
@@ -75,8 +71,8 @@ class LimitsTest {
     @Test
     void payloadsTakeAnEighthOfTheHeapWhateverTheLoops() {
         NbdLimits limits = NbdLimits.fitting(256L << 20);
-        assertEquals(32L << 20, limits.serverBytes());
-        assertTrue(limits.connections() * limits.ownBytes() <= 64L << 20);
+        assertEquals(32L << 20, limits.inFlight().serverBytes());
+        assertTrue(limits.connections() * limits.inFlight().ownBytes() <= 64L << 20);
     }
 
     @Test

@@ -194,9 +194,8 @@ final class ConnectTest {
         keys.set(
                 new HostKeys(
                         List.of(),
-                        List.of(
-                                Credentials.parse(
-                                        Credentials.generateSecret(), Optional.empty()))));
+                        List.of(Credentials.parse(Credentials.generateSecret(), Optional.empty())),
+                        /* required= */ true));
         try (NvmeTestServer guarded = new NvmeTestServer(HostSecrets.NONE.with(keys))) {
             byte[] data = connectData(guarded.add(1 << 20).nqn().toString(), HOST, 0xffff);
             for (int i = 0; i <= Controllers.PER_SERVER; i++) {

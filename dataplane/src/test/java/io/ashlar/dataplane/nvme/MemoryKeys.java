@@ -19,7 +19,7 @@ public final class MemoryKeys implements HostKeySource {
     }
 
     public void set(TlsKey... tls) {
-        set(new HostKeys(List.of(tls), List.of()));
+        set(new HostKeys(List.of(tls), List.of(), /* required= */ true));
     }
 
     @Override

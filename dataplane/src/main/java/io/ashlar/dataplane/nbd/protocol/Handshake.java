@@ -52,15 +52,11 @@ public final class Handshake {
     private List<String> contexts = List.of();
     private PendingQuery pending = new PendingQuery.None();
 
-    private Handshake(TlsMode tls, Function<String, Access> access, int maxOptions) {
+    /** Starts a handshake on a new connection. */
+    public Handshake(TlsMode tls, Function<String, Access> access, int maxOptions) {
         this.tls = tls;
         this.access = access;
         this.maxOptions = maxOptions;
-    }
-
-    /** Starts a handshake on a new connection. */
-    public static Handshake plain(TlsMode tls, Function<String, Access> access, int maxOptions) {
-        return new Handshake(tls, access, maxOptions);
     }
 
     /**
@@ -151,12 +147,15 @@ public final class Handshake {
         return switch (code) {
             case OptionCode.EXPORT_NAME -> exportName(data, whole);
             case OptionCode.ABORT -> List.of(ack(OptionCode.ABORT), new Close("client aborted"));
-            case OptionCode.LIST -> list(data);
+            case OptionCode.LIST -> data.length > 0 ? takesNoData(code, "LIST") : list();
             case OptionCode.STARTTLS, OptionCode.CLUSTER_STARTTLS -> startTls(code, data);
             case OptionCode.INFO, OptionCode.GO -> whole ? infoOrGo(code, data) : tooBig(code);
-            case OptionCode.STRUCTURED_REPLY -> structuredReply(data);
-            case OptionCode.EXTENDED_HEADERS -> extendedHeaders(data);
-            case OptionCode.NEW_CLIENT -> newClient(data);
+            case OptionCode.STRUCTURED_REPLY ->
+                    data.length > 0 ? takesNoData(code, "STRUCTURED_REPLY") : structuredReply();
+            case OptionCode.EXTENDED_HEADERS ->
+                    data.length > 0 ? takesNoData(code, "EXTENDED_HEADERS") : extendedHeaders();
+            case OptionCode.NEW_CLIENT ->
+                    data.length > 0 ? takesNoData(code, "NEW_CLIENT") : newClient();
             case OptionCode.CLIENTS_ENDED -> whole ? clientsEnded(data) : tooBig(code);
             case OptionCode.SERVE_SOURCE -> serveSource(data);
             case OptionCode.LIST_META_CONTEXT -> whole ? metaContext(code, data) : tooBig(code);
@@ -186,6 +185,10 @@ public final class Handshake {
         return refuse(code, OptionReply.ERR_TLS_REQD, "this server requires TLS");
     }
 
+    private static List<HandshakeEffect> takesNoData(int code, String option) {
+        return refuse(code, OptionReply.ERR_INVALID, option + " takes no data");
+    }
+
     private static List<HandshakeEffect> tooBig(int code) {
         return refuse(code, OptionReply.ERR_TOO_BIG, "the option is too long");
     }
@@ -206,10 +209,8 @@ public final class Handshake {
         return List.of(new AttachExport(name.get()));
     }
 
-    private List<HandshakeEffect> list(byte[] data) {
-        if (data.length > 0) {
-            return refuse(OptionCode.LIST, OptionReply.ERR_INVALID, "LIST takes no data");
-        }
+    private List<HandshakeEffect> list() {
+
         pending = new PendingQuery.Exports();
         return List.of(new ListExports());
     }
@@ -246,11 +247,8 @@ public final class Handshake {
                         : new FindExport(request.name()));
     }
 
-    private List<HandshakeEffect> structuredReply(byte[] data) {
+    private List<HandshakeEffect> structuredReply() {
         int code = OptionCode.STRUCTURED_REPLY;
-        if (data.length > 0) {
-            return refuse(code, OptionReply.ERR_INVALID, "STRUCTURED_REPLY takes no data");
-        }
         if (dialect == Dialect.EXTENDED) {
             return refuse(code, OptionReply.ERR_EXT_HEADER_REQD, "extended headers are on");
         }
@@ -258,20 +256,13 @@ public final class Handshake {
         return List.of(ack(code));
     }
 
-    private List<HandshakeEffect> extendedHeaders(byte[] data) {
+    private List<HandshakeEffect> extendedHeaders() {
         int code = OptionCode.EXTENDED_HEADERS;
-        if (data.length > 0) {
-            return refuse(code, OptionReply.ERR_INVALID, "EXTENDED_HEADERS takes no data");
-        }
         dialect = Dialect.EXTENDED;
         return List.of(ack(code));
     }
 
-    private List<HandshakeEffect> newClient(byte[] data) {
-        if (data.length > 0) {
-            return refuse(
-                    OptionCode.NEW_CLIENT, OptionReply.ERR_INVALID, "NEW_CLIENT takes no data");
-        }
+    private List<HandshakeEffect> newClient() {
         newClient = true;
         return List.of(ack(OptionCode.NEW_CLIENT));
     }

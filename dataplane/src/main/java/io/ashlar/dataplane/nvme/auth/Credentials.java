@@ -13,10 +13,6 @@ import java.util.Optional;
  */
 public record Credentials(Secret host, Optional<Secret> controller, boolean managed) {
 
-    Credentials(Secret host, Optional<Secret> controller) {
-        this(host, controller, false);
-    }
-
     /**
      * Parses managed credentials.
      *

@@ -20,11 +20,6 @@ public record HostKeys(List<TlsKey> tls, List<Credentials> chap, boolean require
         chap = List.copyOf(chap);
     }
 
-    /** Creates the keys of a host that must prove one. */
-    public HostKeys(List<TlsKey> tls, List<Credentials> chap) {
-        this(tls, chap, true);
-    }
-
     HostKeys and(HostKeys other) {
         return new HostKeys(
                 Stream.concat(tls.stream(), other.tls.stream()).toList(),

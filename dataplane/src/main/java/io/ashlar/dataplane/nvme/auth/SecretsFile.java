@@ -86,7 +86,7 @@ public final class SecretsFile implements HostKeySource, Reloadable {
         }
         if (tls) {
             TlsKey key = parse(file, line, "TLS key", () -> TlsKey.parse(words[1]));
-            return new HostKeys(List.of(key), List.of());
+            return new HostKeys(List.of(key), List.of(), /* required= */ true);
         }
         Secret host = parse(file, line, "host secret", () -> Secret.parse(words[1]));
         Optional<Secret> controller =
@@ -98,7 +98,10 @@ public final class SecretsFile implements HostKeySource, Reloadable {
                                         "controller secret",
                                         () -> Secret.parse(words[2])))
                         : Optional.empty();
-        return new HostKeys(List.of(), List.of(new Credentials(host, controller)));
+        return new HostKeys(
+                List.of(),
+                List.of(new Credentials(host, controller, /* managed= */ false)),
+                /* required= */ true);
     }
 
     /** A name that is never looked up would leave the intended host without a secret. */

@@ -21,7 +21,8 @@ class ContextRequestTest {
                     "db@friday",
                     1 << 20,
                     Optional.of(new VolumeId(7)),
-                    List.of("tuesday", "monday"));
+                    List.of("tuesday", "monday"),
+                    /* readOnly= */ false);
     private static final ExportInfo VOLUME =
             new ExportInfo("db", 1 << 20, Optional.of(new VolumeId(7)));
 

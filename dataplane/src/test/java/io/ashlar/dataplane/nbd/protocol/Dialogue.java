@@ -38,7 +38,7 @@ public final class Dialogue {
     boolean unavailable;
 
     public Dialogue(TlsMode tls) {
-        handshake = Handshake.plain(tls, Dialogue::access, MAX_OPTIONS);
+        handshake = new Handshake(tls, Dialogue::access, MAX_OPTIONS);
     }
 
     public static Dialogue plain() {

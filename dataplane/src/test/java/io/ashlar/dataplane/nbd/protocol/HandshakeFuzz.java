@@ -85,7 +85,7 @@ public final class HandshakeFuzz implements FuzzTarget {
             mode = List.of(TlsMode.values()).get((choice & 3) % 3);
             directory = choice >> 2 & 3;
             pieceBytes = 1 + 97 * (choice >> 4);
-            handshake = Handshake.plain(mode, Talk::access, 32);
+            handshake = new Handshake(mode, Talk::access, 32);
         }
 
         private static Access access(String name) {

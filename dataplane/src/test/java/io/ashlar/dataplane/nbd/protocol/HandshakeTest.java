@@ -350,7 +350,7 @@ class HandshakeTest {
         idle.apply(new HandshakeInput.ShuttingDown());
         assertTrue(idle.closed.isPresent());
 
-        Handshake waiting = Handshake.plain(TlsMode.OFF, _ -> Access.READ_WRITE, 9);
+        Handshake waiting = new Handshake(TlsMode.OFF, _ -> Access.READ_WRITE, 9);
         waiting.apply(new HandshakeInput.ClientFlags(1));
         waiting.apply(new HandshakeInput.Option(OptionCode.GO, Dialogue.export("vol")));
         assertTrue(waiting.waiting());

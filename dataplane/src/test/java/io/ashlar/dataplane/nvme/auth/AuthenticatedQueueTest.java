@@ -138,7 +138,8 @@ class AuthenticatedQueueTest {
         keys.set(
                 new HostKeys(
                         List.of(key),
-                        List.of(Credentials.parse(SECRET, Optional.of(CONTROLLER_SECRET)))));
+                        List.of(Credentials.parse(SECRET, Optional.of(CONTROLLER_SECRET))),
+                        /* required= */ true));
         try (NvmeTestServer both =
                         new NvmeTestServer(
                                 new HostSecrets(List.of(keys), false, TlsPolicy.OPTIONAL));

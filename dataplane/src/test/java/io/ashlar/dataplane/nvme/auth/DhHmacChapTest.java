@@ -35,7 +35,8 @@ class DhHmacChapTest {
     }
 
     private Authentication controller(String secret, Optional<String> own) {
-        Credentials credentials = new Credentials(Secret.parse(secret), own.map(Secret::parse));
+        Credentials credentials =
+                new Credentials(Secret.parse(secret), own.map(Secret::parse), /* managed= */ false);
         return new DhHmacChap(ChapHost.NQN, SUBSYSTEM, () -> List.of(credentials), random);
     }
 
