@@ -4,13 +4,10 @@ import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -19,9 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import javax.crypto.Cipher;
 import javax.crypto.Mac;
-import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +37,6 @@ public final class MasterKeys implements Reloadable {
 
     private static final Duration SCRIPT_TIME = Duration.ofSeconds(30);
     private static final int KEY_BYTES = 32;
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BITS = 128;
     private static final int PRINT_BYTES = 8;
     private static final Pattern COMMENT = Pattern.compile("#.*");
     private static final Pattern SPACES = Pattern.compile("\\s+");
@@ -129,22 +122,8 @@ public final class MasterKeys implements Reloadable {
      */
     public WrappedKey wrap(VolumeKey key) {
         Map.Entry<MasterId, SecretKeySpec> master = first();
-        byte[] nonce = new byte[NONCE_BYTES];
-        new SecureRandom().nextBytes(nonce);
-        try {
-            byte[] sealed =
-                    cipher(Cipher.ENCRYPT_MODE, master.getValue(), nonce, key.id().toString())
-                            .doFinal(key.secret());
-            byte[] all =
-                    ByteBuffer.allocate(nonce.length + sealed.length)
-                            .put(nonce)
-                            .put(sealed)
-                            .array();
-            return new WrappedKey(
-                    key.id(), master.getKey(), Base64.getEncoder().encodeToString(all));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime has no AES-256-GCM", e);
-        }
+        String sealed = Gcm.seal(master.getValue(), key.id().toString(), key.secret());
+        return new WrappedKey(key.id(), master.getKey(), sealed);
     }
 
     /** Returns the ids of all loaded keys. */
@@ -186,20 +165,14 @@ public final class MasterKeys implements Reloadable {
                                     : "%s is encrypted, and master key '%s' is not %s")
                             .formatted(subject, name, where()));
         }
-        try {
-            byte[] all = Base64.getDecoder().decode(wrapped.sealed());
-            byte[] nonce = Arrays.copyOf(all, NONCE_BYTES);
-            byte[] secret =
-                    cipher(Cipher.DECRYPT_MODE, master, nonce, wrapped.id().toString())
-                            .doFinal(all, NONCE_BYTES, all.length - NONCE_BYTES);
-            return new VolumeKey(wrapped.id(), secret);
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+        Optional<byte[]> secret = Gcm.unseal(master, wrapped.id().toString(), wrapped.sealed());
+        if (secret.isEmpty()) {
             throw new StorageException(
                     ErrorCode.LOCKED,
                     "%s is encrypted, and its wrapped key is damaged: master key '%s' does not open it"
-                            .formatted(subject, name),
-                    e);
+                            .formatted(subject, name));
         }
+        return new VolumeKey(wrapped.id(), secret.get());
     }
 
     /** Looks up a master key by its fingerprint, so that a renamed key is still found. */
@@ -214,14 +187,6 @@ public final class MasterKeys implements Reloadable {
 
     private String where() {
         return path.map(file -> "in " + file).orElse("here: --master-key FILE");
-    }
-
-    private static Cipher cipher(int mode, SecretKeySpec key, byte[] nonce, String associatedData)
-            throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
-        cipher.updateAAD(associatedData.getBytes(StandardCharsets.UTF_8));
-        return cipher;
     }
 
     @Override
