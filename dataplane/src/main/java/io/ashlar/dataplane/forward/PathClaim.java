@@ -192,7 +192,6 @@ final class PathClaim {
 
         private final Route route;
 
-        /** Absent if the lease holder does not support claims. */
         private final PathRegistry.Entry entry;
 
         /** Whether a claim in the next status is usable without a challenge. */

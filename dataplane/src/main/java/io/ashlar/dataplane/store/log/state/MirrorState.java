@@ -52,7 +52,7 @@ public final class MirrorState {
     public void relabel(MirrorLabel label) {
         map.grow(label.extentBlocks());
         versions.grow(label.extentBlocks());
-        // A coordinator of an earlier version sends no lineage.
+        // A label without a lineage must not erase the stored one.
         row = row.with(label.withLineage(label.lineage().or(row.label()::lineage)));
     }
 
