@@ -35,14 +35,9 @@ public record NvmeConfig(
         }
     }
 
-    /** Configures a listener on which no host has to authenticate. */
-    public NvmeConfig(HostPort listen, Optional<HostPort> advertised, int discoveryPort) {
-        this(listen, advertised, discoveryPort, HostSecrets.NONE);
-    }
-
-    /** Configures a listener that advertises its listen address. */
+    /** Configures a listener that advertises its listen address, and is open to all hosts. */
     public NvmeConfig(HostPort listen) {
-        this(listen, Optional.empty(), defaultDiscoveryPort(listen));
+        this(listen, Optional.empty(), defaultDiscoveryPort(listen), HostSecrets.NONE);
     }
 
     /** Returns 8009 for the standard port, and otherwise 0: such servers often share a machine. */

@@ -32,7 +32,12 @@ public record Security(
 
     /** No TLS and no access rules, for a trusted network. */
     public static final Security NONE =
-            new Security(Optional.empty(), TlsMode.OFF, AccessRules.OPEN, MasterKeys.NONE);
+            new Security(
+                    Optional.empty(),
+                    TlsMode.OFF,
+                    AccessRules.OPEN,
+                    MasterKeys.NONE,
+                    Optional.empty());
 
     /** Checks that there is a certificate where one is needed. */
     public Security {
@@ -52,11 +57,6 @@ public record Security(
             throw new IllegalArgumentException(
                     "--peer-tls-name '" + peerName.get() + "' is not a DNS name");
         }
-    }
-
-    /** Creates settings that check each server's certificate for the host that it advertises. */
-    public Security(Optional<TlsFiles> tls, TlsMode nbd, AccessRules access, MasterKeys keys) {
-        this(tls, nbd, access, keys, Optional.empty());
     }
 
     /** Returns the files that can be reloaded while the server runs. */

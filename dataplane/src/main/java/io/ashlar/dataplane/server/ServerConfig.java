@@ -1,19 +1,16 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.value.Copy;
 import io.ashlar.dataplane.message.Timing;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.dataplane.store.log.LogOptions;
-import io.ashlar.metadata.model.DeviceClass;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The configuration of a storage server.
@@ -23,7 +20,6 @@ import java.util.function.Supplier;
  * @param directory the directory in which the server stores its identity
  * @param devices the devices on which the server stores blocks; a device whose directory is empty
  *     is formatted
- * @param metadata the addresses of the metadata peers, as {@code host:port,host:port,...}
  * @param peer the listen address for other servers; port 0 selects any free port
  * @param nbd the listen address for clients; port 0 selects any free port
  * @param nbdAlso further listen addresses for clients, which are not advertised
@@ -45,8 +41,7 @@ public record ServerConfig(
         ServerId server,
         String zone,
         Path directory,
-        List<OneDevice> devices,
-        String metadata,
+        List<DeviceConfig> devices,
         HostPort peer,
         HostPort nbd,
         List<HostPort> nbdAlso,
@@ -76,46 +71,6 @@ public record ServerConfig(
     /** The default time after which a lease follows its clients. */
     public static final Duration DEFAULT_LEASE_FOLLOW_DELAY = Duration.ofSeconds(30);
 
-    /** Configures a server that advertises the addresses that it listens on. */
-    public ServerConfig(
-            ServerId server,
-            String zone,
-            Path directory,
-            List<OneDevice> devices,
-            String metadata,
-            HostPort peer,
-            HostPort nbd,
-            List<HostPort> nbdAlso,
-            Optional<Path> nbdSocket,
-            int shards,
-            Timing timing,
-            long resyncBytesPerSecond,
-            Scrub scrub,
-            Security security,
-            long mapBytes) {
-        this(
-                server,
-                zone,
-                directory,
-                devices,
-                metadata,
-                peer,
-                nbd,
-                nbdAlso,
-                nbdSocket,
-                shards,
-                timing,
-                resyncBytesPerSecond,
-                scrub,
-                security,
-                mapBytes,
-                Advertised.NOTHING,
-                true,
-                true,
-                DEFAULT_LEASE_FOLLOW_DELAY,
-                Optional.empty());
-    }
-
     /**
      * The addresses to advertise, if they differ from the listen addresses: in a container, behind
      * NAT, or when the server listens on a wildcard address.
@@ -134,11 +89,6 @@ public record ServerConfig(
         List<Reloadable> all = new ArrayList<>(security.reloadables());
         nvme.ifPresent(listener -> all.addAll(listener.secrets().reloadables()));
         return all;
-    }
-
-    /** Returns a copy with this NVMe listener, or without one. */
-    public ServerConfig withNvme(Optional<NvmeConfig> listener) {
-        return copy().with(ServerConfig::nvme, listener).build();
     }
 
     /** Returns the options with which the server opens its devices. */
@@ -161,33 +111,6 @@ public record ServerConfig(
     }
 
     /**
-     * The configuration of one device.
-     *
-     * @param path the device's directory
-     * @param size the supplier of the device's capacity. It is called only when the device is
-     *     formatted, because the disk may not be mounted before then. Afterwards the device stores
-     *     its own capacity
-     * @param deviceClass its class; empty to detect it from the type of the disk
-     */
-    public record OneDevice(Path path, Supplier<ByteSize> size, Optional<DeviceClass> deviceClass) {
-
-        /** Configures a device whose class is detected. */
-        public OneDevice(Path path, Supplier<ByteSize> size) {
-            this(path, size, Optional.empty());
-        }
-
-        /** Returns a copy with this configured class. */
-        public OneDevice withDeviceClass(Optional<DeviceClass> next) {
-            return new OneDevice(path, size, next);
-        }
-
-        /** Configures a device with a fixed capacity. */
-        public OneDevice(Path path, ByteSize capacity) {
-            this(path, () -> capacity);
-        }
-    }
-
-    /**
      * The settings for background scrubbing of each device.
      *
      * @param bytesPerSecond the read rate limit; 0 disables scrubbing
@@ -197,16 +120,12 @@ public record ServerConfig(
     public record Scrub(long bytesPerSecond, Duration pause, boolean followsCapacity) {
 
         /** 16 MiB/s, with a pause of one day between rounds. One TiB then takes 18 hours. */
-        public static final Scrub DEFAULT = new Scrub(16L << 20, Duration.ofHours(24));
+        public static final Scrub DEFAULT =
+                new Scrub(16L << 20, Duration.ofHours(24), /* followsCapacity= */ false);
 
         /** Like {@link #DEFAULT}, but faster on large devices. */
         public static final Scrub AUTOMATIC =
                 new Scrub(DEFAULT.bytesPerSecond, DEFAULT.pause, true);
-
-        /** Creates settings with the same rate for every device. */
-        public Scrub(long bytesPerSecond, Duration pause) {
-            this(bytesPerSecond, pause, false);
-        }
     }
 
     /** Copies the lists and checks the bounds. */
@@ -221,9 +140,5 @@ public record ServerConfig(
         if (shards < 1 || shards > 64) {
             throw new IllegalArgumentException("shards must be 1 to 64: " + shards);
         }
-    }
-
-    private Copy<ServerConfig> copy() {
-        return Copy.of(ServerConfig.class, this);
     }
 }

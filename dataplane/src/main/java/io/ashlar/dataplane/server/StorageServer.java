@@ -1,8 +1,5 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.metadata.api.Rejections;
-import java.util.Set;
-import io.ashlar.common.time.Polling;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
@@ -11,20 +8,18 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.common.time.Polling;
 import io.ashlar.dataplane.front.ClientResources;
 import io.ashlar.dataplane.front.VolumeLoads;
 import io.ashlar.dataplane.lease.CopyShare;
 import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
-import io.ashlar.dataplane.message.FromPeer;
-import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.nbd.NbdLimits;
 import io.ashlar.dataplane.nbd.NbdListener;
 import io.ashlar.dataplane.nbd.NbdServer;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.net.Endpoint;
 import io.ashlar.dataplane.net.LinkConfig;
-import io.ashlar.dataplane.net.LinkHandler;
 import io.ashlar.dataplane.net.LinkMetrics;
 import io.ashlar.dataplane.net.PeerConnector;
 import io.ashlar.dataplane.net.PeerListener;
@@ -59,7 +54,6 @@ import io.ashlar.dataplane.server.control.SpaceGrants;
 import io.ashlar.dataplane.server.device.BadPagesFile;
 import io.ashlar.dataplane.server.device.DeviceAdmission;
 import io.ashlar.dataplane.server.device.DeviceClassReports;
-import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.dataplane.server.device.DeviceScrub;
 import io.ashlar.dataplane.server.device.KnownDevices;
 import io.ashlar.dataplane.server.device.LateDevices;
@@ -88,6 +82,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.Rejections;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.model.Holder;
@@ -95,7 +90,6 @@ import io.ashlar.metadata.model.HostKeyStatus;
 import io.ashlar.metadata.model.MirrorCheck;
 import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.netty.channel.EventLoop;
@@ -114,8 +108,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -175,13 +167,18 @@ public final class StorageServer implements AutoCloseable {
         OpenDevices devices =
                 closing(
                         new OpenDevices(
-                                config.devices().stream().map(StorageServer::deviceConfig).toList(),
+                                config.devices(),
                                 new DeviceOpener(cluster, config.logOptions(), locationBytes),
                                 new KnownDevices(config.directory())));
         Endpoint endpoint =
                 new Endpoint(
                         new Identity(cluster, config.server(), nonce),
-                        LinkConfig.DEFAULT.withTls(TlsContexts.links(config.security())),
+                        LinkConfig.DEFAULT.withTls(
+                                config.security()
+                                        .tls()
+                                        .map(TlsContexts::links)
+                                        .map(links ->
+                                                links.withPeerName(config.security().peerName()))),
                         new LinkMetrics(metrics.registry()));
         AddressBook addresses = new AddressBook(endpoint);
         MetadataControl control = closing(new MetadataControl(client, self));
@@ -254,7 +251,12 @@ public final class StorageServer implements AutoCloseable {
 
         EventLoop loop = loops.next();
         ReachabilityCheck.Dialler dial =
-                (row, handler) -> { PeerTarget peer = new PeerTarget(row.id(), row.peerAddress(), 0); PeerConnector connector = new PeerConnector(loop, endpoint, peer, handler); connector.start(); return connector::close; };
+                (row, handler) -> {
+                    PeerTarget peer = new PeerTarget(row.id(), row.peerAddress(), 0);
+                    PeerConnector connector = new PeerConnector(loop, endpoint, peer, handler);
+                    connector.start();
+                    return connector::close;
+                };
         Registration registration =
                 register(
                         client,
@@ -497,19 +499,20 @@ public final class StorageServer implements AutoCloseable {
         tasks.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::poll);
     }
 
-
-    /** Starts a server, and returns when it is registered and accepts clients.
- *
- * @param client the metadata client, which the caller must close after closing the server
- * @param locationBytes see {@link MapCacheSizes#locationBytes}
- * @throws StorageException if the server cannot start; nothing is left running */
+    /**
+     * Starts a server, and returns when it is registered and accepts clients.
+     *
+     * @param client the metadata client, which the caller must close after closing the server
+     * @param locationBytes see {@link MapCacheSizes#locationBytes}
+     * @throws StorageException if the server cannot start; nothing is left running
+     */
     public static StorageServer start(
             ServerConfig config, MetadataClient client, Metrics metrics, long locationBytes) {
         Deque<AutoCloseable> parts = new ArrayDeque<>();
         try {
             return new StorageServer(config, client, metrics, locationBytes, parts);
         } catch (RuntimeException e) {
-            closeAll(parts);
+            Closing.all(parts);
             throw e;
         }
     }
@@ -521,7 +524,16 @@ public final class StorageServer implements AutoCloseable {
     }
 
     /** Reads the cluster id. Waits up to 30 s, because a new group must first elect a leader. */
-private static ClusterId clusterOf(MetadataClient client) { Polling polling = Polling.quick(); Answer answer; do { answer = client.ask(new Query.ShowStatus(true)); } while (answer instanceof Answer.Rejected rejected && rejected.code() == ErrorCode.UNAVAILABLE && polling.pauseWithin(ELECTION_WAIT)); return Rejections.expect(answer, Answer.Status.class).cluster(); }
+    private static ClusterId clusterOf(MetadataClient client) {
+        Polling polling = Polling.quick();
+        Answer answer;
+        do {
+            answer = client.ask(new Query.ShowStatus(true));
+        } while (answer instanceof Answer.Rejected rejected
+                && rejected.code() == ErrorCode.UNAVAILABLE
+                && polling.pauseWithin(ELECTION_WAIT));
+        return Rejections.expect(answer, Answer.Status.class).cluster();
+    }
 
     private static Registration register(
             MetadataClient client,
@@ -572,7 +584,6 @@ private static ClusterId clusterOf(MetadataClient client) { Polling polling = Po
     public CompletionStage<StorageException> replaced() {
         return replaced.minimalCompletionStage();
     }
-
 
     private <T extends AutoCloseable> T closing(T part) {
         parts.push(part);
@@ -631,10 +642,6 @@ private static ClusterId clusterOf(MetadataClient client) { Polling polling = Po
             }
         });
         return new DeviceMonitor(store, directory, counted);
-    }
-
-    private static DeviceConfig deviceConfig(ServerConfig.OneDevice device) {
-        return new DeviceConfig(device.path(), device.size(), device.deviceClass());
     }
 
     private static void handOver(Placements placements, Answer.Handover handover) {
@@ -710,10 +717,6 @@ private static ClusterId clusterOf(MetadataClient client) { Polling polling = Po
     /** Steps down from its volumes, syncs its devices, and stops all its threads. */
     @Override
     public synchronized void close() {
-        closeAll(parts);
+        Closing.all(parts);
     }
-
-/** Closes the components in reverse order of creation, even if closing one of them fails. */
-private static void closeAll(Deque<AutoCloseable> parts) { while (!parts.isEmpty()) { AutoCloseable part = parts.pop(); try { part.close(); } catch (Exception e) { // AutoCloseable declares Exception
-LOG.warn("while closing {}", part, e); } } }
 }

@@ -61,7 +61,7 @@ final class DamagedCloneMapTest {
     }
 
     private static void setUp(ServerSetup server) {
-        server.scrub = new ServerConfig.Scrub(0, Duration.ZERO);
+        server.scrub = new ServerConfig.Scrub(0, Duration.ZERO, /* followsCapacity= */ false);
         server.mapBytes = 1 << 20;
     }
 

@@ -121,7 +121,7 @@ class RottenPlacesTest {
             Stream.of(Damage.values())
                     .forEach(damage -> server.addDevice(volume(damage), 64 << 20));
         }
-        server.scrub = new ServerConfig.Scrub(0, Duration.ZERO);
+        server.scrub = new ServerConfig.Scrub(0, Duration.ZERO, /* followsCapacity= */ false);
         server.mapBytes = 1 << 20;
     }
 

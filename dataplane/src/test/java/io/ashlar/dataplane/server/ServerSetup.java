@@ -5,6 +5,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.Timing;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,9 +19,10 @@ final class ServerSetup {
 
     final String name;
     private final Path home;
-    final List<ServerConfig.OneDevice> devices = new ArrayList<>();
+    final List<DeviceConfig> devices = new ArrayList<>();
     int shards = 1;
-    ServerConfig.Scrub scrub = new ServerConfig.Scrub(0, Duration.ofHours(1));
+    ServerConfig.Scrub scrub =
+            new ServerConfig.Scrub(0, Duration.ofHours(1), /* followsCapacity= */ false);
     MasterKeys masterKeys = MasterKeys.NONE;
     long mapBytes = ServerConfig.DEFAULT_MAP;
     boolean directWrites = true;
@@ -40,21 +42,22 @@ final class ServerSetup {
     }
 
     void addDevice(String directory, long bytes) {
-        devices.add(new ServerConfig.OneDevice(home.resolve(directory), new ByteSize(bytes)));
+        devices.add(new DeviceConfig(home.resolve(directory), new ByteSize(bytes)));
     }
 
     void scrubContinuously() {
-        scrub = new ServerConfig.Scrub(64L << 20, Duration.ofMillis(100));
+        scrub =
+                new ServerConfig.Scrub(
+                        64L << 20, Duration.ofMillis(100), /* followsCapacity= */ false);
     }
 
-    ServerConfig config(String metadata) {
+    ServerConfig config() {
         Security open = Security.NONE;
         return new ServerConfig(
                 new ServerId(name),
                 "zone-" + name,
                 home,
                 devices,
-                metadata,
                 new HostPort("127.0.0.1", 0),
                 new HostPort("127.0.0.1", 0),
                 List.of(),
@@ -63,7 +66,7 @@ final class ServerSetup {
                 Timing.DEFAULT,
                 ServerConfig.DEFAULT_RESYNC,
                 scrub,
-                new Security(open.tls(), open.nbd(), open.access(), masterKeys),
+                new Security(open.tls(), open.nbd(), open.access(), masterKeys, Optional.empty()),
                 mapBytes,
                 ServerConfig.Advertised.NOTHING,
                 directWrites,

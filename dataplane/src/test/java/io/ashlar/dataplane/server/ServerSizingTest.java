@@ -97,6 +97,10 @@ class ServerSizingTest {
 
     @Test
     void aConfiguredScrubRateIsKept() {
-        assertEquals(MIB, ServerSizing.scrubRate(new Scrub(MIB, Duration.ofDays(1)), 128 * TIB));
+        assertEquals(
+                MIB,
+                ServerSizing.scrubRate(
+                        new Scrub(MIB, Duration.ofDays(1), /* followsCapacity= */ false),
+                        128 * TIB));
     }
 }

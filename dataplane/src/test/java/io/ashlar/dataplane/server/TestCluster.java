@@ -155,7 +155,7 @@ final class TestCluster implements AutoCloseable {
     private ServerConfig config(String name, Path home) {
         ServerSetup server = new ServerSetup(name, home);
         setUp.accept(server);
-        return server.config(metadata);
+        return server.config();
     }
 
     void start(String name) {
@@ -166,7 +166,11 @@ final class TestCluster implements AutoCloseable {
     void start(String name, UnaryOperator<MetadataClient> around) {
         MetadataClient own = around.apply(RaftMetadataClient.connect(metadata).abridgingViews());
         StorageServer server =
-                StorageServer.start(config(name, home(name)), own, metrics.computeIfAbsent(name, n -> new Metrics()), 0);
+                StorageServer.start(
+                        config(name, home(name)),
+                        own,
+                        metrics.computeIfAbsent(name, n -> new Metrics()),
+                        0);
         servers.put(name, server);
         parts.push(own);
         parts.push(server);

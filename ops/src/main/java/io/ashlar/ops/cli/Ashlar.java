@@ -11,7 +11,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.time.Durations;
-import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.raft.PeerAddress;
@@ -219,7 +219,7 @@ public final class Ashlar {
                 .registerConverter(ServerId.class, strictly(ServerId::new))
                 .registerConverter(NbdDevice.class, strictly(NbdDevice::parse))
                 .registerConverter(DeviceClass.class, strictly(DeviceClass::new))
-                .registerConverter(OneDevice.class, strictly(DeviceOption::parse))
+                .registerConverter(DeviceConfig.class, strictly(DeviceOption::parse))
                 .registerConverter(Duration.class, strictly(Durations::parse))
                 .registerConverter(Period.class, strictly(Period::parse))
                 .registerConverter(LocalTime.class, strictly(ScheduleChange::parseTime))

@@ -4,7 +4,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.dataplane.store.log.DeviceResize;
 import io.ashlar.metadata.model.DeviceClass;
 import java.io.IOException;
@@ -27,13 +27,13 @@ public final class DeviceOption {
      *
      * @throws IllegalArgumentException if the size is invalid
      */
-    public static OneDevice parse(String text) {
+    public static DeviceConfig parse(String text) {
         int equals = text.lastIndexOf('=');
         if (equals < 0) {
             Path path = Path.of(text);
-            return new OneDevice(path, () -> freeSpace(path, 1));
+            return new DeviceConfig(path, () -> freeSpace(path, 1), Optional.empty());
         }
-        return new OneDevice(
+        return new DeviceConfig(
                 Path.of(text.substring(0, equals)), ByteSize.parse(text.substring(equals + 1)));
     }
 
@@ -44,7 +44,7 @@ public final class DeviceOption {
      * @throws IllegalArgumentException if a class is invalid or given twice, or a directory is not
      *     a device
      */
-    public static List<OneDevice> withClasses(List<OneDevice> devices, List<String> options) {
+    public static List<DeviceConfig> withClasses(List<DeviceConfig> devices, List<String> options) {
         Map<Optional<Path>, DeviceClass> classes = new HashMap<>();
         for (String option : options) {
             int equals = option.lastIndexOf('=');
@@ -67,7 +67,9 @@ public final class DeviceOption {
         Optional<DeviceClass> others = Optional.ofNullable(classes.get(Optional.<Path>empty()));
         return devices.stream()
                 .map(d ->
-                        d.withDeviceClass(
+                        new DeviceConfig(
+                                d.path(),
+                                d.size(),
                                 Optional.ofNullable(classes.get(Optional.of(absolute(d.path()))))
                                         .or(() -> others)))
                 .toList();

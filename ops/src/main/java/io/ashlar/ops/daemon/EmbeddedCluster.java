@@ -6,7 +6,7 @@ import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.server.NvmeConfig;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
-import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.ops.health.notify.Notifier;
@@ -103,23 +103,26 @@ public final class EmbeddedCluster implements AutoCloseable {
     private ServerConfig config(Path home, int basePort, int number) {
         Path device = home.resolve("device-1");
         return new ServerConfig(
-                        new ServerId("server-" + number),
-                        "zone-" + number,
-                        home,
-                        // The devices share one file system, so divide its free space among them.
-                        List.of(new OneDevice(device, DeviceOption.freeSpace(device, MEMBERS))),
-                        group.stream().map(HostPort::toString).collect(Collectors.joining(",")),
-                        local(basePort + PEER_PORTS + number),
-                        local(basePort + NBD_PORTS + number),
-                        List.of(),
-                        Optional.empty(),
-                        1,
-                        Timing.DEFAULT,
-                        ServerConfig.DEFAULT_RESYNC,
-                        ServerConfig.Scrub.DEFAULT,
-                        Security.NONE,
-                        ServerConfig.DEFAULT_MAP)
-                .withNvme(Optional.of(new NvmeConfig(local(basePort + NVME_PORTS + number))));
+                new ServerId("server-" + number),
+                "zone-" + number,
+                home,
+                // The devices share one file system, so divide its free space among them.
+                List.of(new DeviceConfig(device, DeviceOption.freeSpace(device, MEMBERS))),
+                local(basePort + PEER_PORTS + number),
+                local(basePort + NBD_PORTS + number),
+                List.of(),
+                Optional.empty(),
+                1,
+                Timing.DEFAULT,
+                ServerConfig.DEFAULT_RESYNC,
+                ServerConfig.Scrub.DEFAULT,
+                Security.NONE,
+                ServerConfig.DEFAULT_MAP,
+                ServerConfig.Advertised.NOTHING,
+                /* directWrites= */ true,
+                /* inlineIo= */ true,
+                ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY,
+                Optional.of(new NvmeConfig(local(basePort + NVME_PORTS + number))));
     }
 
     private static IntStream members() {

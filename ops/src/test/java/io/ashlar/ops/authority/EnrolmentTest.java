@@ -280,7 +280,8 @@ class EnrolmentTest {
                         Optional.of(files),
                         TlsMode.MUTUAL,
                         AccessList.parse(List.of("* * rw")),
-                        MasterKeys.NONE);
+                        MasterKeys.NONE,
+                        Optional.empty());
         Instant past = Instant.now().minus(Duration.ofDays(1));
         try (Metrics metrics = new Metrics();
                 StorageServer server = TlsServer.start(root, security, cluster, metrics)) {

@@ -180,7 +180,7 @@ class EveryOptionTest {
             case "boolean", "Boolean" -> "true";
             case "int", "Integer", "long", "Long", "double", "Double" ->
                     argument.paramLabel().equals("BYTES") ? "4096" : "2";
-            case "Path", "OneDevice" -> directory.toString();
+            case "Path", "DeviceConfig" -> directory.toString();
             case "ByteSize" -> "1GiB";
             case "Duration" -> "1min";
             case "Period" -> "1d";

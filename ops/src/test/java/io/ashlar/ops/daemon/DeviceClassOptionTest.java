@@ -3,14 +3,14 @@ package io.ashlar.ops.daemon;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.metadata.model.DeviceClass;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DeviceClassOptionTest {
 
-    private static final List<OneDevice> DEVICES =
+    private static final List<DeviceConfig> DEVICES =
             List.of(DeviceOption.parse("/disk/1=1GiB"), DeviceOption.parse("/disk/2=1GiB"));
 
     private static List<String> classes(String... options) {

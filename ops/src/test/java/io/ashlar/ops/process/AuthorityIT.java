@@ -1,5 +1,6 @@
 package io.ashlar.ops.process;
 
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -354,30 +355,11 @@ class AuthorityIT {
     private void startServer(String name, String identity) throws Exception {
         Path home = root.resolve("server-" + name);
         Security security =
-                new Security(
-                        tls(identity),
-                        identity.isEmpty() ? TlsMode.OFF : TlsMode.MUTUAL,
-                        AccessRules.OPEN,
-                        MasterKeys.NONE);
+                new Security(tls(identity), identity.isEmpty() ? TlsMode.OFF : TlsMode.MUTUAL, AccessRules.OPEN, MasterKeys.NONE, Optional.empty());
         ServerConfig config =
-                new ServerConfig(
-                        new ServerId(name),
-                        name,
-                        home,
-                        List.of(
-                                new ServerConfig.OneDevice(
-                                        home.resolve("device"), ByteSize.parse("1GiB"))),
-                        peerList(),
-                        address("server " + name),
-                        address("nbd " + name),
-                        List.of(),
-                        Optional.empty(),
-                        1,
-                        Timing.DEFAULT,
-                        ServerConfig.DEFAULT_RESYNC,
-                        ServerConfig.Scrub.DEFAULT,
-                        security,
-                        ServerConfig.DEFAULT_MAP);
+                new ServerConfig(new ServerId(name), name, home, List.of(
+                                new DeviceConfig(
+                                        home.resolve("device"), ByteSize.parse("1GiB"))), address("server " + name), address("nbd " + name), List.of(), Optional.empty(), 1, Timing.DEFAULT, ServerConfig.DEFAULT_RESYNC, ServerConfig.Scrub.DEFAULT, security, ServerConfig.DEFAULT_MAP, ServerConfig.Advertised.NOTHING, /* directWrites= */ true, /* inlineIo= */ true, ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY, Optional.empty());
         restart("server " + name, () -> ServerProcess.start(config, group()));
     }
 

@@ -152,7 +152,7 @@ record GrowthCase(Shape shape, InProcessSite main, InProcessSite second) {
         long rounds = main.count("scrub.rounds"::equals);
         for (String server : List.of("s1", "s2")) {
             main.forgetScrubs(server);
-            main.startServer(server, new ServerConfig.Scrub(1L << 30, Duration.ofDays(1)));
+            main.startServer(server, new ServerConfig.Scrub(1L << 30, Duration.ofDays(1), /* followsCapacity= */ false));
         }
         Await.until(
                 "the scrubs end",

@@ -12,6 +12,7 @@ import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.StorageServer;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -97,10 +98,7 @@ final class InProcessSite implements AutoCloseable {
                         new ServerId(name),
                         name,
                         directory.resolve(name),
-                        List.of(
-                                new ServerConfig.OneDevice(
-                                        directory.resolve(name + "-device"), DEVICE_SIZE)),
-                        group.getFirst().toString(),
+                        List.of(new DeviceConfig(directory.resolve(name + "-device"), DEVICE_SIZE)),
                         ANY_PORT,
                         ANY_PORT,
                         List.of(),
@@ -129,7 +127,8 @@ final class InProcessSite implements AutoCloseable {
                     }
                 });
         servers.put(
-                name, new Server(StorageServer.start(config, observed, metrics.getLast(), 0), client));
+                name,
+                new Server(StorageServer.start(config, observed, metrics.getLast(), 0), client));
     }
 
     /** A server learns only every few seconds which of its mirrors it may delete. */

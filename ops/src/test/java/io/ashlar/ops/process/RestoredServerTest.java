@@ -11,6 +11,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.ops.attach.BulkClient;
@@ -170,11 +171,10 @@ final class RestoredServerTest {
 
     private void startServer() {
         HostPort any = new HostPort("127.0.0.1", 0);
-        List<ServerConfig.OneDevice> devices =
+        List<DeviceConfig> devices =
                 Stream.of("d1", "d2")
                         .map(name ->
-                                new ServerConfig.OneDevice(
-                                        machine().resolve(name), new ByteSize(128L * MIB)))
+                                new DeviceConfig(machine().resolve(name), new ByteSize(128L * MIB)))
                         .toList();
         ServerConfig config =
                 new ServerConfig(
@@ -182,7 +182,6 @@ final class RestoredServerTest {
                         "zone",
                         machine().resolve("server"),
                         devices,
-                        metadata.toString(),
                         any,
                         any,
                         List.of(),
@@ -192,7 +191,12 @@ final class RestoredServerTest {
                         ServerConfig.DEFAULT_RESYNC,
                         ServerConfig.Scrub.DEFAULT,
                         Security.NONE,
-                        ServerConfig.DEFAULT_MAP);
+                        ServerConfig.DEFAULT_MAP,
+                        ServerConfig.Advertised.NOTHING,
+                        /* directWrites= */ true,
+                        /* inlineIo= */ true,
+                        ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY,
+                        Optional.empty());
         server = ServerProcess.start(config, List.of(metadata));
     }
 

@@ -13,6 +13,7 @@ import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.StorageServer;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.ops.testing.MemoryCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +63,8 @@ public final class TlsServer implements AutoCloseable {
                                 Optional.of(member()),
                                 mode,
                                 AccessList.parse(List.of(rules)),
-                                MasterKeys.NONE),
+                                MasterKeys.NONE,
+                                Optional.empty()),
                         cluster,
                         metrics);
         cluster.create("db", 8 << 20, 1);
@@ -72,14 +74,12 @@ public final class TlsServer implements AutoCloseable {
     public static StorageServer start(
             Path root, Security security, MemoryCluster cluster, Metrics metrics) {
         HostPort any = new HostPort("127.0.0.1", 0);
-        return StorageServer.start(new ServerConfig(
+        return StorageServer.start(
+                new ServerConfig(
                         new ServerId("s1"),
                         "zone",
                         root.resolve("s1"),
-                        List.of(
-                                new ServerConfig.OneDevice(
-                                        root.resolve("disk"), new ByteSize(256L << 20))),
-                        "memory",
+                        List.of(new DeviceConfig(root.resolve("disk"), new ByteSize(256L << 20))),
                         any,
                         any,
                         List.of(),
@@ -89,7 +89,15 @@ public final class TlsServer implements AutoCloseable {
                         ServerConfig.DEFAULT_RESYNC,
                         ServerConfig.Scrub.AUTOMATIC,
                         security,
-                        64L << 20), cluster, metrics, 0);
+                        64L << 20,
+                        ServerConfig.Advertised.NOTHING,
+                        /* directWrites= */ true,
+                        /* inlineIo= */ true,
+                        ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY,
+                        Optional.empty()),
+                cluster,
+                metrics,
+                0);
     }
 
     public static void requireQemu() {

@@ -9,7 +9,16 @@ import java.util.function.Supplier;
 /**
  * A device that the server is configured with.
  *
- * @param size the capacity. It is read only when the device is formatted
+ * @param path the device's directory
+ * @param size the supplier of the device's capacity. It is called only when the device is
+ *     formatted, because the disk may not be mounted before then. Afterwards the device stores its
+ *     own capacity
  * @param deviceClass empty to detect the class from the type of the disk
  */
-public record DeviceConfig(Path path, Supplier<ByteSize> size, Optional<DeviceClass> deviceClass) {}
+public record DeviceConfig(Path path, Supplier<ByteSize> size, Optional<DeviceClass> deviceClass) {
+
+    /** Configures a device with a fixed capacity, whose class is detected. */
+    public DeviceConfig(Path path, ByteSize capacity) {
+        this(path, () -> capacity, Optional.empty());
+    }
+}

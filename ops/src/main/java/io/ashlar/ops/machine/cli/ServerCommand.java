@@ -14,7 +14,7 @@ import io.ashlar.dataplane.server.MapCacheSizes;
 import io.ashlar.dataplane.server.NvmeConfig;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
-import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.model.DaemonName;
@@ -44,7 +44,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,7 +81,7 @@ public final class ServerCommand implements Runnable, CheckedOptions {
             description =
                     "A directory that stores volume data, with an optional capacity. "
                             + "Repeatable.")
-    private List<OneDevice> devices = new ArrayList<>();
+    private List<DeviceConfig> devices = new ArrayList<>();
 
     @Option(
             names = "--device-class",
@@ -271,18 +270,17 @@ public final class ServerCommand implements Runnable, CheckedOptions {
         MapCacheSizes maps =
                 MapCacheSizes.of(Math.max(1, devices.size()), mapMemory, locationMemory);
         ServerConfig config = config(maps.pageBytes());
+        List<HostPort> group = session.namedGroup();
         HangupSignal.reads(config.reloadables());
         Scraped endpoint = new Scraped(metrics);
         ServerProcess process =
                 endpoint.start(
                         "not registered with the metadata group yet",
-                        () ->
-                                ServerProcess.start(
-                                        config, session.namedGroup(), maps.locationBytes()));
+                        () -> ServerProcess.start(config, group, maps.locationBytes()));
         var _ = process.replaced().thenRun(() -> System.exit(1));
         CertificateReporter.during(
                 new DaemonName(DaemonName.Kind.SERVER, config.server().name()),
-                session.namedGroup(),
+                group,
                 config.security().tls(),
                 Optional.empty(),
                 () ->
@@ -307,7 +305,6 @@ public final class ServerCommand implements Runnable, CheckedOptions {
                     config(
                             new ServerId("any"),
                             directory.orElse(Path.of("")),
-                            List.of(),
                             0,
                             Security.NONE,
                             Optional.empty());
@@ -345,14 +342,12 @@ public final class ServerCommand implements Runnable, CheckedOptions {
     private ServerConfig config(long mapBytes) {
         Path home = directory.orElseThrow(() -> missing("--dir DIR"));
         ServerId id = name.orElseThrow(() -> missing("--name NAME"));
-        return Arguments.checked(
-                () -> config(id, home, session.namedGroup(), mapBytes, security(), nvme.config()));
+        return Arguments.checked(() -> config(id, home, mapBytes, security(), nvme.config()));
     }
 
     private ServerConfig config(
             ServerId id,
             Path home,
-            List<HostPort> group,
             long mapBytes,
             Security security,
             Optional<NvmeConfig> nvmePort) {
@@ -365,7 +360,6 @@ public final class ServerCommand implements Runnable, CheckedOptions {
                                 ? List.of(DeviceOption.parse(home.resolve("device").toString()))
                                 : devices,
                         deviceClasses),
-                group.stream().map(HostPort::toString).collect(Collectors.joining(",")),
                 peer.orElseThrow(),
                 nbd.orElseThrow(),
                 nbdAlso,
@@ -386,7 +380,9 @@ public final class ServerCommand implements Runnable, CheckedOptions {
     private ServerConfig.Scrub scrub() {
         ServerConfig.Scrub automatic = ServerConfig.Scrub.AUTOMATIC;
         return scrubRate
-                .map(rate -> new ServerConfig.Scrub(rate.bytes(), automatic.pause()))
+                .map(rate ->
+                        new ServerConfig.Scrub(
+                                rate.bytes(), automatic.pause(), /* followsCapacity= */ false))
                 .orElse(automatic);
     }
 

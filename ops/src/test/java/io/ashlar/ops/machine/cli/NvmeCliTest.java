@@ -10,6 +10,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SubsystemNqn;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import io.ashlar.dataplane.server.NvmeConfig;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -219,7 +220,11 @@ class NvmeCliTest extends CommandRunner {
 
     private static Optional<NvmeConfig> listener(String host, int port, int discoveryPort) {
         return Optional.of(
-                new NvmeConfig(new HostPort(host, port), Optional.empty(), discoveryPort));
+                new NvmeConfig(
+                        new HostPort(host, port),
+                        Optional.empty(),
+                        discoveryPort,
+                        HostSecrets.NONE));
     }
 
     @Test
