@@ -62,7 +62,12 @@ public final class BulkClient implements AutoCloseable {
         ErrorCode code = ErrorCode.UNAVAILABLE;
         for (HostPort server : servers) {
             try {
-                return BulkConnection.attach(server, export, contexts);
+                return BulkConnection.attach(
+                        NbdConnector.of(export.tls()),
+                        server,
+                        export.name(),
+                        contexts,
+                        export.patience());
             } catch (StorageException e) {
                 code = e.code();
                 failures.add(server + ": " + e.getMessage());
@@ -177,9 +182,13 @@ public final class BulkClient implements AutoCloseable {
         }
     }
 
-
-/** The block status of a range. Each context has at least one run; the runs may cover only the start of the range. */
-public List<List<Run>> status(long offset, long length) { return call(current -> current.status(offset, length)); }
+    /**
+     * The block status of a range. Each context has at least one run; the runs may cover only the
+     * start of the range.
+     */
+    public List<List<Run>> status(long offset, long length) {
+        return call(current -> current.status(offset, length));
+    }
 
     /** Closes the connection. Requests in flight fail. */
     @Override

@@ -1,13 +1,13 @@
 package io.ashlar.ops.attach;
 
-import io.ashlar.dataplane.nbd.protocol.ExportReply;
-import io.ashlar.dataplane.nbd.protocol.Magic;
-import io.ashlar.dataplane.nbd.protocol.Replies;
-import io.ashlar.dataplane.nbd.protocol.Command;
-import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.ExportReply;
+import io.ashlar.dataplane.nbd.protocol.Magic;
+import io.ashlar.dataplane.nbd.protocol.Replies;
 import io.ashlar.ops.attach.BulkClient.Run;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -30,22 +30,17 @@ import java.util.concurrent.locks.ReentrantLock;
  * arrives, and a virtual thread reads the replies. Thread-safe. Failures are {@link
  * StorageException}s.
  */
-final class BulkConnection implements AutoCloseable {
-
-
-
+public final class BulkConnection implements AutoCloseable {
 
     private static final int ERROR_BIT = 0x8000;
 
     private static final int ENOSPC = 28;
     private static final int ESHUTDOWN = 108;
 
-
     /**
      * The other end, by its name in messages. {@code reset} ends the connection without blocking.
      */
     record Peer(String name, Transport wire, Runnable reset) {}
-
 
     private final Peer peer;
     private final Dialect dialect;
@@ -86,24 +81,54 @@ final class BulkConnection implements AutoCloseable {
         }
     }
 
+    /**
+     * Takes over a connection after its handshake, and starts reading replies.
+     *
+     * @param contexts the ids of the selected metadata contexts
+     */
+    BulkConnection(
+            Peer peer,
+            NbdHandshake.Export export,
+            List<Integer> contexts,
+            Dialect dialect,
+            Duration timeout) {
+        this.peer = peer;
+        this.wire = peer.wire;
+        this.export = export;
+        this.contexts = contexts;
+        this.dialect = dialect;
+        this.extended = dialect == Dialect.EXTENDED;
+        this.timeout = timeout;
+        Thread.ofVirtual().name("replies of " + peer.name).start(this::receive);
+    }
 
-/** Takes over a connection after its handshake, and starts reading replies.
- *
- * @param contexts the ids of the selected metadata contexts */
-BulkConnection(Peer peer, NbdHandshake.Export export, List<Integer> contexts, Dialect dialect, Duration timeout) { this.peer = peer; this.wire = peer.wire; this.export = export; this.contexts = contexts; this.dialect = dialect; this.extended = dialect == Dialect.EXTENDED; this.timeout = timeout; Thread.ofVirtual().name("replies of " + peer.name).start(this::receive); }
+    /** Connects to an export at one server. Unlike a {@link BulkClient}, it never reconnects. */
+    public static BulkConnection attach(NbdConnector connector, HostPort server, String export) {
+        return attach(connector, server, export, List.of(), BulkExport.PATIENCE);
+    }
 
-    static BulkConnection attach(HostPort server, BulkExport export, List<String> contexts) {
-        NbdConnector.Connection<SocketWire> connection =
-                NbdConnector.of(export.tls()).connect(server);
+    static BulkConnection attach(
+            NbdConnector connector,
+            HostPort server,
+            String export,
+            List<String> contexts,
+            Duration timeout) {
+        NbdConnector.Connection<SocketWire> connection = connector.connect(server);
         try {
             NbdHandshake handshake = new NbdHandshake(connection.wire());
             boolean extended = !contexts.isEmpty() && handshake.extendedHeaders();
             if (!extended) {
                 handshake.structuredReplies();
             }
-            List<Integer> ids =
-                    contexts.isEmpty() ? List.of() : handshake.select(export.name(), contexts);
-            NbdHandshake.Export opened = handshake.go(export.name()); connection.socket().setTimeout(Duration.ZERO); return new BulkConnection(new Peer(server.toString(), connection.wire(), connection.socket()::reset), opened, ids, extended ? Dialect.EXTENDED : Dialect.STRUCTURED, export.patience());
+            List<Integer> ids = contexts.isEmpty() ? List.of() : handshake.select(export, contexts);
+            NbdHandshake.Export opened = handshake.go(export);
+            connection.socket().setTimeout(Duration.ZERO);
+            return new BulkConnection(
+                    new Peer(server.toString(), connection.wire(), connection.socket()::reset),
+                    opened,
+                    ids,
+                    extended ? Dialect.EXTENDED : Dialect.STRUCTURED,
+                    timeout);
         } catch (StorageException e) {
             connection.close();
             throw e;
@@ -131,14 +156,24 @@ BulkConnection(Peer peer, NbdHandshake.Export export, List<Integer> contexts, Di
     }
 
     /** Reads at an offset in bytes. */
-    byte[] read(long offset, int length) {
+    public byte[] read(long offset, int length) {
         Request request = new Request(offset, new byte[length]);
         return execute(Command.READ, false, length, request, ByteBuffer.allocate(0)).data;
     }
 
+    /** Writes at an offset in bytes. */
+    public void write(long offset, byte[] data) {
+        write(offset, data, 0, data.length, /* fua= */ false);
+    }
+
     /** Writes a part of an array. */
     void write(long offset, byte[] data, int from, int count, boolean fua) {
-        execute(Command.WRITE, fua, count, new Request(offset, new byte[0]), ByteBuffer.wrap(data, from, count));
+        execute(
+                Command.WRITE,
+                fua,
+                count,
+                new Request(offset, new byte[0]),
+                ByteBuffer.wrap(data, from, count));
     }
 
     /** Zeros a range and frees its space. */
@@ -146,13 +181,18 @@ BulkConnection(Peer peer, NbdHandshake.Export export, List<Integer> contexts, Di
         long at = offset;
         while (at < offset + length) {
             int part = (int) Math.min(1 << 30, offset + length - at);
-            execute(Command.WRITE_ZEROES, fua, part, new Request(at, new byte[0]), ByteBuffer.allocate(0));
+            execute(
+                    Command.WRITE_ZEROES,
+                    fua,
+                    part,
+                    new Request(at, new byte[0]),
+                    ByteBuffer.allocate(0));
             at += part;
         }
     }
 
     /** Makes all completed writes durable. */
-    void flush() {
+    public void flush() {
         execute(Command.FLUSH, false, 0, new Request(0, new byte[0]), ByteBuffer.allocate(0));
     }
 
@@ -172,17 +212,15 @@ BulkConnection(Peer peer, NbdHandshake.Export export, List<Integer> contexts, Di
         ByteBuffer header =
                 ByteBuffer.allocate(dialect.requestBytes())
                         .putInt(extended ? Magic.EXTENDED_REQUEST : Magic.REQUEST)
-                        .putShort((short) (fua ? Command.FUA : 0)).putShort((short) type.number())
+                        .putShort((short) (fua ? Command.FUA : 0))
+                        .putShort((short) type.number())
                         .putLong(cookie)
                         .putLong(offset);
         return (extended ? header.putLong(length) : header.putInt((int) length)).array();
     }
 
     private Request execute(
-            Command type,
-            boolean fua,
-            long length,
-            Request request, ByteBuffer data) {
+            Command type, boolean fua, long length, Request request, ByteBuffer data) {
         long cookie = cookies.incrementAndGet();
         inFlight.put(cookie, request);
         watch(request, timeout.toNanos());

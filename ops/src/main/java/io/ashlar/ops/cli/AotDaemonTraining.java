@@ -5,8 +5,8 @@ import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.attach.BulkConnection;
 import io.ashlar.ops.attach.NbdConnector;
-import io.ashlar.ops.attach.PlainClient;
 import io.ashlar.ops.authority.Applicant;
 import io.ashlar.ops.authority.Enrolment;
 import io.ashlar.ops.cli.session.Session;
@@ -88,8 +88,8 @@ final class AotDaemonTraining {
     private void useVolume() {
         execute("volume", "create", "train", "--size=1MiB", "--mirrors=1", "--output=json");
         NbdConnector connector = NbdConnector.of(Optional.of(TlsFiles.in(tls)));
-        try (PlainClient client =
-                PlainClient.attach(connector, HostPort.parse(address(2)), "train")) {
+        try (BulkConnection client =
+                BulkConnection.attach(connector, HostPort.parse(address(2)), "train")) {
             client.flush();
         } catch (StorageException e) {
             err.println("ashlar: training continues without an NBD client: " + e.getMessage());

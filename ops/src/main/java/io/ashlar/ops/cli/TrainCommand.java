@@ -11,7 +11,8 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.ops.attach.PlainClient;
+import io.ashlar.ops.attach.BulkConnection;
+import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.cluster.Answers;
 import io.ashlar.ops.daemon.EmbeddedCluster;
@@ -97,8 +98,12 @@ final class TrainCommand implements Runnable {
      * over from server to server.
      */
     private void serve(EmbeddedCluster cluster) {
-        try (PlainClient first = PlainClient.attach(cluster.nbd().getFirst(), VOLUME);
-                PlainClient last = PlainClient.attach(cluster.nbd().getLast(), VOLUME)) {
+        try (BulkConnection first =
+                        BulkConnection.attach(
+                                NbdConnector.PLAIN, cluster.nbd().getFirst(), VOLUME);
+                BulkConnection last =
+                        BulkConnection.attach(
+                                NbdConnector.PLAIN, cluster.nbd().getLast(), VOLUME)) {
             use(first, last);
             for (int server = EmbeddedCluster.MEMBERS; server > 0; server--) {
                 handOver(new ServerId("server-" + server));
@@ -119,10 +124,10 @@ final class TrainCommand implements Runnable {
         }
     }
 
-    private static void use(PlainClient... clients) {
+    private static void use(BulkConnection... clients) {
         byte[] data = new byte[BLOCK];
         Arrays.fill(data, (byte) 1); // zeros would not train the data path
-        for (PlainClient client : clients) {
+        for (BulkConnection client : clients) {
             for (int block = 0; block < BLOCKS; block++) {
                 client.write((long) block * BLOCK, data);
                 client.read((long) block * BLOCK, BLOCK);

@@ -55,7 +55,9 @@ class NbdConnectorTest {
             refused("read", () -> writeAndRead(server, server.client()));
             assertEquals(Access.READ_WRITE, server.accessOfLibnbd(server.member()));
             assertEquals(Access.READ_ONLY, server.accessOfLibnbd(server.client()));
-            refused("add --tls", () -> PlainClient.attach(server.address(), "db"));
+            refused(
+                    "add --tls",
+                    () -> BulkConnection.attach(NbdConnector.PLAIN, server.address(), "db"));
         }
     }
 

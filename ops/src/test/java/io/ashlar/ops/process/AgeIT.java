@@ -20,7 +20,8 @@ import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.api.ApiClient;
-import io.ashlar.ops.attach.PlainClient;
+import io.ashlar.ops.attach.BulkConnection;
+import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.backup.store.Backups;
 import io.ashlar.ops.cluster.ClusterAccess;
 import io.ashlar.ops.snapshot.SnapshotCreation;
@@ -230,7 +231,8 @@ class AgeIT {
     }
 
     private void use(String volume, Runnable snapshot, Runnable backUp) {
-        try (PlainClient disk = PlainClient.attach(cluster.nbd("server-1"), volume)) {
+        try (BulkConnection disk =
+                BulkConnection.attach(NbdConnector.PLAIN, cluster.nbd("server-1"), volume)) {
             disk.write(0, BLOCK);
             snapshot.run();
             disk.write(0, BLOCK);

@@ -1,6 +1,5 @@
 package io.ashlar.ops.process;
 
-import io.ashlar.dataplane.server.device.DeviceConfig;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,13 +20,14 @@ import io.ashlar.dataplane.nbd.AccessRules;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
+import io.ashlar.dataplane.server.device.DeviceConfig;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.agent.Agent;
+import io.ashlar.ops.attach.BulkConnection;
 import io.ashlar.ops.attach.NbdConnector;
-import io.ashlar.ops.attach.PlainClient;
 import io.ashlar.ops.authority.Machines;
 import io.ashlar.ops.authority.TlsDirectory;
 import io.ashlar.ops.cli.CommandRunner;
@@ -111,21 +111,21 @@ class AuthorityIT {
         assertThrows(
                 StorageException.class, () -> Machines.list(client("h", Duration.ofSeconds(1))));
 
-        PlainClient before = attach("h", "a", "db");
+        BulkConnection before = attach("h", "a", "db");
         before.write(0, DATA);
         ashlar("a", "machine set h --volumes web");
         awaitFailure(() -> before.write(0, DATA));
-        PlainClient host = attach("h", "a", "web");
+        BulkConnection host = attach("h", "a", "web");
         ashlar("a", "machine remove h");
         awaitFailure(() -> host.write(0, DATA));
         assertThrows(StorageException.class, () -> attach("h", "a", "web"));
 
         // Server b has no agent, so it does not learn of its removal. It forwards to server a.
-        PlainClient staying = attach("a", "a", "db");
+        BulkConnection staying = attach("a", "a", "db");
         startServer("b", "b");
-        PlainClient forwarded = attach("b", "b", "db");
+        BulkConnection forwarded = attach("b", "b", "db");
         assertArrayEquals(DATA, forwarded.read(0, DATA.length));
-        PlainClient member = attach("b", "a", "db");
+        BulkConnection member = attach("b", "a", "db");
         MetadataClient open = client("b", Duration.ofSeconds(3));
         Answers.retryWhileUnavailable(() -> Machines.list(open));
         MetadataClient admin = client("a", LIMIT);
@@ -213,7 +213,7 @@ class AuthorityIT {
         tls(old).orElseThrow().readAgain();
         adoptOthers(old, "b", "c");
         for (String name : all) {
-            PlainClient client = attach(old, name.equals("a") ? "b" : "a", "db");
+            BulkConnection client = attach(old, name.equals("a") ? "b" : "a", "db");
             startPeer(name, name);
             client.write(0, DATA);
             startServer(name, name);
@@ -355,11 +355,33 @@ class AuthorityIT {
     private void startServer(String name, String identity) throws Exception {
         Path home = root.resolve("server-" + name);
         Security security =
-                new Security(tls(identity), identity.isEmpty() ? TlsMode.OFF : TlsMode.MUTUAL, AccessRules.OPEN, MasterKeys.NONE, Optional.empty());
+                new Security(
+                        tls(identity),
+                        identity.isEmpty() ? TlsMode.OFF : TlsMode.MUTUAL,
+                        AccessRules.OPEN,
+                        MasterKeys.NONE,
+                        Optional.empty());
         ServerConfig config =
-                new ServerConfig(new ServerId(name), name, home, List.of(
-                                new DeviceConfig(
-                                        home.resolve("device"), ByteSize.parse("1GiB"))), address("server " + name), address("nbd " + name), List.of(), Optional.empty(), 1, Timing.DEFAULT, ServerConfig.DEFAULT_RESYNC, ServerConfig.Scrub.DEFAULT, security, ServerConfig.DEFAULT_MAP, ServerConfig.Advertised.NOTHING, /* directWrites= */ true, /* inlineIo= */ true, ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY, Optional.empty());
+                new ServerConfig(
+                        new ServerId(name),
+                        name,
+                        home,
+                        List.of(new DeviceConfig(home.resolve("device"), ByteSize.parse("1GiB"))),
+                        address("server " + name),
+                        address("nbd " + name),
+                        List.of(),
+                        Optional.empty(),
+                        1,
+                        Timing.DEFAULT,
+                        ServerConfig.DEFAULT_RESYNC,
+                        ServerConfig.Scrub.DEFAULT,
+                        security,
+                        ServerConfig.DEFAULT_MAP,
+                        ServerConfig.Advertised.NOTHING,
+                        /* directWrites= */ true,
+                        /* inlineIo= */ true,
+                        ServerConfig.DEFAULT_LEASE_FOLLOW_DELAY,
+                        Optional.empty());
         restart("server " + name, () -> ServerProcess.start(config, group()));
     }
 
@@ -367,9 +389,9 @@ class AuthorityIT {
         return closing(new RaftMetadataClient(group(), limit, tls(identity)));
     }
 
-    private PlainClient attach(String identity, String server, String volume) {
+    private BulkConnection attach(String identity, String server, String volume) {
         return closing(
-                PlainClient.attach(
+                BulkConnection.attach(
                         NbdConnector.of(tls(identity)), address("nbd " + server), volume));
     }
 

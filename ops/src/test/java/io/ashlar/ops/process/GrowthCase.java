@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.server.ServerConfig;
-import io.ashlar.ops.attach.PlainClient;
+import io.ashlar.ops.attach.BulkConnection;
+import io.ashlar.ops.attach.NbdConnector;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -77,7 +78,7 @@ record GrowthCase(Shape shape, InProcessSite main, InProcessSite second) {
     }
 
     void write() {
-        try (PlainClient client = PlainClient.attach(main.nbd(), "db")) {
+        try (BulkConnection client = BulkConnection.attach(NbdConnector.PLAIN, main.nbd(), "db")) {
             for (int i = 0; i < shape.dataMebibytes(); i++) {
                 client.write(offset(i), content(i, MIB));
             }
@@ -87,7 +88,8 @@ record GrowthCase(Shape shape, InProcessSite main, InProcessSite second) {
 
     /** Reads what {@link #write} wrote, so that no operation is cheap because it skips the data. */
     void verify(InProcessSite site, String volume) {
-        try (PlainClient client = PlainClient.attach(site.nbd(), volume)) {
+        try (BulkConnection client =
+                BulkConnection.attach(NbdConnector.PLAIN, site.nbd(), volume)) {
             for (int i = 0; i < shape.dataMebibytes(); i++) {
                 assertArrayEquals(content(i, MIB), client.read(offset(i), MIB), volume);
             }
@@ -96,7 +98,7 @@ record GrowthCase(Shape shape, InProcessSite main, InProcessSite second) {
 
     /** Writes the same blocks, however many snapshots lie between them. */
     void takeSnapshots() {
-        try (PlainClient client = PlainClient.attach(main.nbd(), "db")) {
+        try (BulkConnection client = BulkConnection.attach(NbdConnector.PLAIN, main.nbd(), "db")) {
             for (int i = 0; i < CHANGED_BLOCKS; i++) {
                 if (i % (CHANGED_BLOCKS / shape.snapshots()) == 0) {
                     main.run("snapshot create db@s" + i);
@@ -152,7 +154,10 @@ record GrowthCase(Shape shape, InProcessSite main, InProcessSite second) {
         long rounds = main.count("scrub.rounds"::equals);
         for (String server : List.of("s1", "s2")) {
             main.forgetScrubs(server);
-            main.startServer(server, new ServerConfig.Scrub(1L << 30, Duration.ofDays(1), /* followsCapacity= */ false));
+            main.startServer(
+                    server,
+                    new ServerConfig.Scrub(
+                            1L << 30, Duration.ofDays(1), /* followsCapacity= */ false));
         }
         Await.until(
                 "the scrubs end",

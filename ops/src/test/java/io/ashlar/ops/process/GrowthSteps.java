@@ -2,7 +2,8 @@ package io.ashlar.ops.process;
 
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.ops.attach.PlainClient;
+import io.ashlar.ops.attach.BulkConnection;
+import io.ashlar.ops.attach.NbdConnector;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -51,7 +52,8 @@ final class GrowthSteps {
         return new Step(
                 line,
                 on -> {
-                    try (PlainClient _ = PlainClient.attach(on.main().nbd(), "db")) {
+                    try (BulkConnection _ =
+                            BulkConnection.attach(NbdConnector.PLAIN, on.main().nbd(), "db")) {
                         on.main().run(line);
                     }
                 });

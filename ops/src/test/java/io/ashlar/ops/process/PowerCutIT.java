@@ -8,8 +8,9 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.ops.attach.BulkConnection;
+import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.attach.NewClient;
-import io.ashlar.ops.attach.PlainClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,13 +39,13 @@ class PowerCutIT {
             prepare(cluster, server);
             cutPower(cluster);
 
-            assertFalse(flushFails(PlainClient.attach(server, "idle")));
+            assertFalse(flushFails(BulkConnection.attach(NbdConnector.PLAIN, server, "idle")));
             assertFalse(flushFails(NewClient.attach(server, "resumed")));
-            assertTrue(flushFails(PlainClient.attach(server, "resumed")));
+            assertTrue(flushFails(BulkConnection.attach(NbdConnector.PLAIN, server, "resumed")));
 
             assertEquals("", hook(server, "prepare", "shared:1", ""));
-            assertFalse(flushFails(PlainClient.attach(server, "shared:1")));
-            assertTrue(flushFails(PlainClient.attach(server, "shared:2")));
+            assertFalse(flushFails(BulkConnection.attach(NbdConnector.PLAIN, server, "shared:1")));
+            assertTrue(flushFails(BulkConnection.attach(NbdConnector.PLAIN, server, "shared:2")));
             assertTrue(hook(server, "prepare", "missing", "").contains("disk 'missing'"));
             declaresOnlyANewGuest(server);
 
@@ -65,9 +66,9 @@ class PowerCutIT {
             hook(server, operation, "guest", "");
         }
         // It keeps the coordinator running, which has not seen the hook's change.
-        PlainClient earlier = PlainClient.attach(server, "guest");
+        BulkConnection earlier = BulkConnection.attach(NbdConnector.PLAIN, server, "guest");
         assertEquals("", hook(server, "prepare", "guest", ""));
-        assertFalse(flushFails(PlainClient.attach(server, "guest")));
+        assertFalse(flushFails(BulkConnection.attach(NbdConnector.PLAIN, server, "guest")));
         assertTrue(flushFails(earlier));
     }
 
@@ -78,14 +79,15 @@ class PowerCutIT {
         cluster.ashlar("volume", "publish", "shared", "--node", "a", "--shared");
         cluster.ashlar("volume", "publish", "shared", "--node", "b", "--shared");
         for (String name : List.of("idle", "resumed")) {
-            try (PlainClient client = PlainClient.attach(server, name)) {
+            try (BulkConnection client = BulkConnection.attach(NbdConnector.PLAIN, server, name)) {
                 client.write(0, new byte[] {1});
                 client.flush();
             }
             cluster.await("its lease ends", name, LIMIT, volume -> volume.coordinator().isEmpty());
         }
         for (String export : BUSY) {
-            try (PlainClient client = PlainClient.attach(server, export)) {
+            try (BulkConnection client =
+                    BulkConnection.attach(NbdConnector.PLAIN, server, export)) {
                 client.write(0, new byte[] {2});
                 client.write(0, new byte[] {3});
             }
@@ -107,7 +109,7 @@ class PowerCutIT {
     }
 
     /** Also closes the client. Its second flush must succeed. */
-    private static boolean flushFails(PlainClient client) {
+    private static boolean flushFails(BulkConnection client) {
         try (client) {
             try {
                 client.flush();

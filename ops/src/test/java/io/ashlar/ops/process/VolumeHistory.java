@@ -16,8 +16,8 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.attach.BulkConnection;
 import io.ashlar.ops.attach.NbdConnector;
-import io.ashlar.ops.attach.PlainClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,8 +97,8 @@ final class VolumeHistory {
         String name = volume.command.name();
         long writes =
                 patiently(() -> {
-                    try (PlainClient client =
-                            PlainClient.attach(
+                    try (BulkConnection client =
+                            BulkConnection.attach(
                                     connector, servers.get(random.nextInt(servers.size())), name)) {
                         assertArrayEquals(
                                 block(volume.id, volume.writes),

@@ -8,8 +8,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.attach.BulkConnection;
 import io.ashlar.ops.attach.BulkExport;
-import io.ashlar.ops.attach.PlainClient;
+import io.ashlar.ops.attach.NbdConnector;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -33,7 +34,7 @@ final class ClientSteps {
     private final Processes processes;
     private final List<HostPort> servers;
     private final String prefix = "v" + System.currentTimeMillis() + "-";
-    private final Map<Integer, PlainClient> clients = new ConcurrentHashMap<>();
+    private final Map<Integer, BulkConnection> clients = new ConcurrentHashMap<>();
 
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
@@ -55,7 +56,10 @@ final class ClientSteps {
 
     private boolean connected(int number, int server) {
         try {
-            clients.put(number, PlainClient.attach(servers.get(server), prefix + number));
+            clients.put(
+                    number,
+                    BulkConnection.attach(
+                            NbdConnector.PLAIN, servers.get(server), prefix + number));
             return true;
         } catch (StorageException e) {
             failures.merge(
@@ -91,7 +95,7 @@ final class ClientSteps {
 
     /** Verifies a client's last write, and writes the next value. */
     private void use(int number) {
-        PlainClient client = Objects.requireNonNull(clients.get(number));
+        BulkConnection client = Objects.requireNonNull(clients.get(number));
         long last = written.getOrDefault(number, 0L);
         if (ByteBuffer.wrap(client.read(0, BLOCK)).getLong() != last) {
             throw new IllegalStateException(prefix + number + " has lost a write");

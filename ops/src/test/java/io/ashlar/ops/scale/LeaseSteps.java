@@ -13,7 +13,8 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.Addresses;
-import io.ashlar.ops.attach.PlainClient;
+import io.ashlar.ops.attach.BulkConnection;
+import io.ashlar.ops.attach.NbdConnector;
 import io.ashlar.ops.snapshot.SnapshotCreation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class LeaseSteps {
         return ByteBuffer.allocate(BLOCK).putLong(value).array();
     }
 
-    private static void verify(PlainClient volume, long offset, long value) {
+    private static void verify(BulkConnection volume, long offset, long value) {
         if (!Arrays.equals(volume.read(offset, BLOCK), block(value))) {
             throw new IllegalStateException("a write was lost");
         }
@@ -74,14 +75,15 @@ final class LeaseSteps {
     /** Attaches volumes at the addresses that {@code ashlar attach} uses, and counts the leases. */
     void spread(int volumes) {
         List<ServerRow> rows = client.ask(new Query.ListServers(), Answer.Servers.class).servers();
-        Queue<PlainClient> attached = new ConcurrentLinkedQueue<>();
+        Queue<BulkConnection> attached = new ConcurrentLinkedQueue<>();
         Timing.atOnce(
                         10,
                         caller -> {
                             for (int i = caller; i < volumes; i += 10) {
                                 GroupSteps.make(client, prefix + i, EXTENT);
                                 attached.add(
-                                        PlainClient.attach(
+                                        BulkConnection.attach(
+                                                NbdConnector.PLAIN,
                                                 Addresses.of(view(prefix + i), rows).getFirst(),
                                                 prefix + i));
                             }
@@ -90,17 +92,18 @@ final class LeaseSteps {
         Map<String, Integer> leases = new TreeMap<>();
         IntStream.range(0, volumes).forEach(i -> leases.merge(holder(prefix + i), 1, Integer::sum));
         System.out.println("  leases: " + leases);
-        attached.forEach(PlainClient::close);
+        attached.forEach(BulkConnection::close);
     }
 
     /** Moves a client from server to server as a live migration does, and waits for its lease. */
     void migrate(int times) {
         String name = prefix + "migrating";
         GroupSteps.make(client, name, EXTENT);
-        PlainClient volume = PlainClient.attach(servers.getFirst(), name);
+        BulkConnection volume = BulkConnection.attach(NbdConnector.PLAIN, servers.getFirst(), name);
         for (int i = 1; i <= times; i++) {
             int to = i % servers.size();
-            PlainClient destination = PlainClient.attach(servers.get(to), name);
+            BulkConnection destination =
+                    BulkConnection.attach(NbdConnector.PLAIN, servers.get(to), name);
             volume.close();
             volume = destination;
             awaitLease(name, destination, "server-" + (to + 1));
@@ -108,7 +111,7 @@ final class LeaseSteps {
         volume.close();
     }
 
-    private void awaitLease(String name, PlainClient volume, String server) {
+    private void awaitLease(String name, BulkConnection volume, String server) {
         CompletableFuture<Double> followed =
                 CompletableFuture.supplyAsync(() ->
                         Timing.seconds(() -> Timing.until(() -> holder(name).equals(server))));
@@ -155,7 +158,7 @@ final class LeaseSteps {
                             }
                         })
                 .join();
-        Queue<PlainClient> readers = new ConcurrentLinkedQueue<>();
+        Queue<BulkConnection> readers = new ConcurrentLinkedQueue<>();
         double seconds =
                 Timing.seconds(() ->
                         servers.forEach(server ->
@@ -163,7 +166,7 @@ final class LeaseSteps {
                                                 4,
                                                 caller -> {
                                                     for (int i = caller; i < SHARDS; i += 4) {
-                                                        PlainClient snapshot =
+                                                        BulkConnection snapshot =
                                                                 attach(server, names.get(i) + "@s");
                                                         readers.add(snapshot);
                                                         offsets.get(i)
@@ -187,7 +190,7 @@ final class LeaseSteps {
         System.out.printf(
                 "  %d refused at the limit, %d timed out%n",
                 total("ashlar_net_links_over_limit_total"), total("ashlar_net_links_silent"));
-        readers.forEach(PlainClient::close);
+        readers.forEach(BulkConnection::close);
     }
 
     /**
@@ -202,7 +205,7 @@ final class LeaseSteps {
                                 () -> Timing.until(() -> total("ashlar_peer_links_wanted") == 0)));
         long removed = total("ashlar_coordinator_members_removed_total");
         for (int i = 0; i < servers.size(); i++) {
-            try (PlainClient volume = attach(servers.get(i), prefix + "linked-" + i)) {
+            try (BulkConnection volume = attach(servers.get(i), prefix + "linked-" + i)) {
                 verify(volume, 0, 1);
                 volume.write(0, block(1));
             }
@@ -248,7 +251,7 @@ final class LeaseSteps {
     }
 
     private void writeAndSnapshot(String name, HostPort server, List<Long> offsets) {
-        try (PlainClient volume = attach(server, name)) {
+        try (BulkConnection volume = attach(server, name)) {
             offsets.forEach(offset -> volume.write(offset, block(offset + 1)));
             new SnapshotCreation(client, Duration.ofMinutes(1))
                     .run(List.of(new SnapshotName(name, "s")));
@@ -256,10 +259,10 @@ final class LeaseSteps {
     }
 
     /** Retries as real clients do: with 20 servers on one machine, an attach can time out. */
-    private static PlainClient attach(HostPort server, String name) {
+    private static BulkConnection attach(HostPort server, String name) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return PlainClient.attach(server, name);
+                return BulkConnection.attach(NbdConnector.PLAIN, server, name);
             } catch (StorageException e) {
                 if (attempt == 5) {
                     throw e;
