@@ -9,11 +9,6 @@ import java.util.UUID;
  */
 public record DeviceId(UUID value) implements Comparable<DeviceId> {
 
-    /** Parses the canonical form of a UUID. */
-    public static DeviceId parse(String text) {
-        return new DeviceId(UUID.fromString(text));
-    }
-
     @Override
     public int compareTo(DeviceId other) {
         return value.compareTo(other.value);

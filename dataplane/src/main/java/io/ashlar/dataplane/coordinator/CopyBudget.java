@@ -33,16 +33,11 @@ public final class CopyBudget {
     private long charges;
 
     /**
-     * Creates a full bucket.
+     * Creates a full bucket for a volume that shares these permits with the server's others.
      *
      * @param bytesPerSecond the rate, at least 1
      * @param now the time of the monotonic clock, in nanoseconds
      */
-    public CopyBudget(long bytesPerSecond, long now) {
-        this(bytesPerSecond, now, new ListPermits());
-    }
-
-    /** Creates a full bucket for a volume that shares these permits with the server's others. */
     public CopyBudget(long bytesPerSecond, long now, ListPermits permits) {
         this.permits = permits;
         this.bytesPerSecond = bytesPerSecond;

@@ -109,22 +109,12 @@ public final class OriginCopy {
     private long foundTo;
 
     /**
-     * Creates a copy that starts at the first tick.
+     * Creates a copy that starts at the first tick, and asks for its space through a permit.
      *
      * @param sizeBytes the size of the volume
      * @param copied the action that reports completion to the metadata group. It runs once the copy
      *     is durable, and then every 5 s, because the group may not accept the report at first
      */
-    public OriginCopy(
-            ByteAccess volume,
-            long sizeBytes,
-            CopyBudget budget,
-            LongSupplier clock,
-            Runnable copied) {
-        this(volume, sizeBytes, budget, FlattenPermit.UNMANAGED, clock, copied);
-    }
-
-    /** Creates a copy that asks for its space through a permit. */
     public OriginCopy(
             ByteAccess volume,
             long sizeBytes,

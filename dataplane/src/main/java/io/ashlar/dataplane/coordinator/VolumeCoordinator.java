@@ -256,11 +256,6 @@ public final class VolumeCoordinator {
                 .allMatch(piece -> extent(piece).blank());
     }
 
-    /** Returns the block status of {@code count} blocks, as {@code PageImage} kinds. */
-    public void survey(long first, int count, Reply<byte[]> reply) {
-        RunSource.kinds(this::runs, first, count, reply);
-    }
-
     /**
      * Returns the block status of at least the first of {@code count} blocks, within one extent.
      */

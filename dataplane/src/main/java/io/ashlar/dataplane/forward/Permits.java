@@ -62,8 +62,4 @@ final class Permits {
             }
         }
     }
-
-    int requests() {
-        return requests;
-    }
 }

@@ -46,13 +46,8 @@ public final class Window {
         this.wake = wake;
     }
 
-    /** Reserves space for one request. If there is none, the connection is woken later. */
-    public boolean take(long cost) {
-        return take(cost, false);
-    }
-
     /**
-     * Reserves space for one request.
+     * Reserves space for one request. If there is none, the connection is woken later.
      *
      * @param willWait whether the window is suspended, and the request cannot complete before it
      *     resumes

@@ -42,11 +42,6 @@ public sealed interface JournalRecord {
             cuts = List.copyOf(cuts);
         }
 
-        /** Creates the record for an extent without snapshots. */
-        public ResyncStart(Position start, BlockSet stale) {
-            this(start, stale, List.of());
-        }
-
         /**
          * Returns the snapshot points that a mirror has after this record. If the mirror had
          * already applied a snapshot point and then deleted it, that point is not restored: the old

@@ -237,9 +237,6 @@ final class ExternalOrigin implements OriginSource {
     }
 
     @Override
-    public void look() {}
-
-    @Override
     public boolean found() {
         return true;
     }

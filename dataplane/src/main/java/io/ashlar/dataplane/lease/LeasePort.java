@@ -18,11 +18,9 @@ public interface LeasePort extends Forwarder.Wire {
 
     /**
      * Returns the record of when the event loop last heard from each server, and of when the loop
-     * itself was paused. The default implementation returns an empty record.
+     * itself was paused.
      */
-    default Liveness liveness() {
-        return new Liveness();
-    }
+    Liveness liveness();
 
     /** Whether the link to another server is up. */
     boolean up(ServerId server);

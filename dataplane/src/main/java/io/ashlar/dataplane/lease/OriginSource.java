@@ -8,9 +8,6 @@ import io.ashlar.dataplane.coordinator.BlockSource;
  */
 public interface OriginSource extends BlockSource, AutoCloseable {
 
-    /** Reads the origin's state from the metadata again. */
-    void look();
-
     /** Whether the origin's mirrors have been located. */
     boolean found();
 

@@ -21,13 +21,7 @@ public sealed interface ForwardReply {
      *     server enforces this restriction
      */
     record Opened(long sizeBytes, long losses, boolean untold, Admission admission)
-            implements ForwardReply {
-
-        /** Creates the reply for a volume without publications. */
-        public Opened(long sizeBytes, long losses, boolean untold) {
-            this(sizeBytes, losses, untold, Admission.OPEN);
-        }
-    }
+            implements ForwardReply {}
 
     /** The session was not opened, because this server cannot serve the volume now. */
     record Refused(ErrorCode code, String message) implements ForwardReply {}

@@ -2,9 +2,7 @@ package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.config.Glob;
 import io.ashlar.common.config.TextFile;
-import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.nbd.protocol.Access;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,20 +70,8 @@ public final class AccessList implements AccessRules {
         this.rules = List.copyOf(rules);
     }
 
-    /**
-     * Parses the lines of a file.
-     *
-     * @throws IllegalArgumentException naming the first invalid line
-     */
-    public static AccessList parse(List<String> lines) {
-        try {
-            return of(new TextFile(Path.of("access rules"), lines), false);
-        } catch (StorageException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
-    }
-
-    static AccessList of(TextFile file, boolean exposed) {
+    /** Parses a file; see {@link AccessFile#open}. */
+    public static AccessList of(TextFile file, boolean exposed) {
         List<Rule> rules = new ArrayList<>();
         for (int i = 0; i < file.lines().size(); i++) {
             String line = COMMENT.matcher(file.lines().get(i)).replaceFirst("").strip();

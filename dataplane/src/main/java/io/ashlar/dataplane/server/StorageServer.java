@@ -709,11 +709,6 @@ public final class StorageServer implements AutoCloseable {
         return subsystems;
     }
 
-    /** Returns the address advertised to other servers. */
-    public HostPort peerAddress() {
-        return peerAddress;
-    }
-
     /** Steps down from its volumes, syncs its devices, and stops all its threads. */
     @Override
     public synchronized void close() {

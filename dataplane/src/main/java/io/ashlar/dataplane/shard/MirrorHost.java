@@ -80,15 +80,6 @@ public final class MirrorHost {
         return hosted;
     }
 
-    /** Returns the mirrors that exist on this shard. */
-    public List<MirrorId> existing() {
-        return mirrors.values().stream()
-                .map(Hosted::mirror)
-                .filter(Mirror::exists)
-                .map(Mirror::id)
-                .toList();
-    }
-
     /** Describes the mirrors that exist on this shard. */
     public List<HostedMirror> describe() {
         List<HostedMirror> all = new ArrayList<>();

@@ -39,8 +39,8 @@ final class OriginBlocks implements OriginSource {
         look();
     }
 
-    @Override
-    public void look() {
+    /** Reads the origin's state from the metadata. */
+    private void look() {
         shard.control().read(origin.volume(), view -> shard.execute(() -> found(view)));
     }
 

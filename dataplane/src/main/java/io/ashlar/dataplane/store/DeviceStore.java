@@ -37,9 +37,7 @@ public interface DeviceStore extends AutoCloseable {
      * device returns {@code Long.MAX_VALUE}, even if it was full: the next write must reach it, so
      * that its error removes the mirror from the in-sync set. Thread-safe.
      */
-    default long roomBytes(MirrorId mirror) {
-        return roomBytes();
-    }
+    long roomBytes(MirrorId mirror);
 
     /** Returns the mirrors as recovery found them when the device was opened. */
     List<StoredMirror> recovered();

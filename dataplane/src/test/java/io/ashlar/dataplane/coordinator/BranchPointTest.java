@@ -88,7 +88,7 @@ final class BranchPointTest implements QuietPort {
                                 false),
                         SERVER,
                         Timing.DEFAULT,
-                        new CopyBudget(1 << 30, now),
+                        new CopyBudget(1 << 30, now, new ListPermits()),
                         this,
                         origin);
         coordinator.link(SERVER, true);

@@ -81,7 +81,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     private final Map<MirrorId, ArrayDeque<MirrorRequest>> sent = new HashMap<>();
     private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
     private final Liveness liveness = new Liveness();
-    private final CopyBudget budget = new CopyBudget(1 << 30, 0);
+    private final CopyBudget budget = new CopyBudget(1 << 30, 0, new ListPermits());
 
     /** The mirrors whose servers send heartbeats. */
     private final Set<MirrorId> audible = new HashSet<>();

@@ -13,7 +13,7 @@ final class CopyBudgetTest {
     @Test
     void keepsTheRateOverTimeWhateverTheSizeOfThePieces() {
         for (long piece : new long[] {4096, 1 << 20, 7 << 20}) {
-            CopyBudget budget = new CopyBudget(10 << 20, 0);
+            CopyBudget budget = new CopyBudget(10 << 20, 0, new ListPermits());
             long copied = 0;
             for (long now = 0; now < 20 * SECOND; now += SECOND / 1000) {
                 while (budget.take(piece, now)) {
@@ -30,7 +30,7 @@ final class CopyBudgetTest {
 
     @Test
     void aPauseIsNotFollowedByABurst() {
-        CopyBudget budget = new CopyBudget(10 << 20, 0);
+        CopyBudget budget = new CopyBudget(10 << 20, 0, new ListPermits());
         long copied = 0;
         while (budget.take(4096, 100 * SECOND)) {
             copied += 4096;
@@ -40,7 +40,7 @@ final class CopyBudgetTest {
 
     @Test
     void aRefundFillsTheBucketAtMost() {
-        CopyBudget budget = new CopyBudget(10 << 20, 0);
+        CopyBudget budget = new CopyBudget(10 << 20, 0, new ListPermits());
         budget.charge(7 << 20, 0);
         assertFalse(budget.any(SECOND / 2));
 
@@ -53,7 +53,7 @@ final class CopyBudgetTest {
     /** A volume of 64 TiB has 4096 extents, and each may have to be copied. */
     @Test
     void bytesInFlightDoNotGrowWithTheNumberOfResyncs() {
-        CopyBudget budget = new CopyBudget(10 << 20, 0);
+        CopyBudget budget = new CopyBudget(10 << 20, 0, new ListPermits());
         budget.others(3);
         for (int resyncs = 1; resyncs <= 4093; resyncs++) {
             budget.begins();
@@ -68,7 +68,7 @@ final class CopyBudgetTest {
 
     @Test
     void theOldVersionsOfManyResyncsFitInto64MiB() {
-        CopyBudget shared = new CopyBudget(1 << 20, 0);
+        CopyBudget shared = new CopyBudget(1 << 20, 0, new ListPermits());
         for (int resyncs = 1; resyncs <= 300; resyncs++) {
             shared.begins();
             assertTrue(resyncs * Math.min(256, 49 * shared.blocks(49)) <= 16384, "of " + resyncs);

@@ -114,7 +114,8 @@ final class InheritanceTest implements BlockSource {
                 new OriginCopy(
                         fixture.bytes(),
                         Blocks.SIZE,
-                        new CopyBudget(1 << 30, fixture.now()),
+                        new CopyBudget(1 << 30, fixture.now(), new ListPermits()),
+                        FlattenPermit.UNMANAGED,
                         fixture::now,
                         () -> {});
 
@@ -155,7 +156,7 @@ final class InheritanceTest implements BlockSource {
         lists(A, blocks());
         lists(B, blocks());
         Permit permit = new Permit();
-        CopyBudget budget = new CopyBudget(1 << 30, fixture.now());
+        CopyBudget budget = new CopyBudget(1 << 30, fixture.now(), new ListPermits());
         OriginCopy copy =
                 new OriginCopy(
                         fixture.bytes(), 64 * Blocks.SIZE, budget, permit, fixture::now, () -> {});
@@ -175,7 +176,7 @@ final class InheritanceTest implements BlockSource {
         lists(A, blocks());
         lists(B, blocks());
         Permit permit = new Permit();
-        CopyBudget budget = new CopyBudget(1 << 30, fixture.now());
+        CopyBudget budget = new CopyBudget(1 << 30, fixture.now(), new ListPermits());
         OriginCopy copy =
                 new OriginCopy(
                         fixture.bytes(), Blocks.SIZE, budget, permit, fixture::now, () -> {});

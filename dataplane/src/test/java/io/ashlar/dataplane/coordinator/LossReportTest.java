@@ -94,8 +94,14 @@ final class LossReportTest implements BlockSource {
     @Test
     void theCopyOfTheOriginDoesNot() {
         AtomicBoolean copied = new AtomicBoolean();
-        CopyBudget budget = new CopyBudget(1 << 30, fixture.now());
-        new OriginCopy(fixture.bytes(), Blocks.SIZE, budget, fixture::now, () -> copied.set(true))
+        CopyBudget budget = new CopyBudget(1 << 30, fixture.now(), new ListPermits());
+        new OriginCopy(
+                        fixture.bytes(),
+                        Blocks.SIZE,
+                        budget,
+                        FlattenPermit.UNMANAGED,
+                        fixture::now,
+                        () -> copied.set(true))
                 .tick();
         serve();
 

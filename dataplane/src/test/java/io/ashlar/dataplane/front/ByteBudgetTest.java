@@ -28,11 +28,11 @@ class ByteBudgetTest {
     void allLoopsShareOneBudget() {
         Window here = window(loop(), "here");
         Window there = window(loop(), "there");
-        assertTrue(here.take(70));
-        assertFalse(there.take(70));
+        assertTrue(here.take(70, false));
+        assertFalse(there.take(70, false));
         here.give(70);
         assertEquals(List.of("there"), woken);
-        assertTrue(there.take(70));
+        assertTrue(there.take(70, false));
         assertEquals(70, held.getCount());
     }
 
@@ -41,25 +41,25 @@ class ByteBudgetTest {
         Window first = window(loop(), "first");
         Window second = window(loop(), "second");
         Window third = window(loop(), "third");
-        assertTrue(first.take(110));
-        assertFalse(second.take(110));
-        assertFalse(third.take(20)); // would fit sooner, but came later
+        assertTrue(first.take(110, false));
+        assertFalse(second.take(110, false));
+        assertFalse(third.take(20, false)); // would fit sooner, but came later
         first.give(110);
-        assertFalse(third.take(20));
-        assertTrue(second.take(110));
+        assertFalse(third.take(20, false));
+        assertTrue(second.take(110, false));
         assertEquals(List.of("second", "third"), woken);
     }
 
     @Test
     void theFirstBytesOfAConnectionAreItsOwn() {
         BytePool pool = loop();
-        assertTrue(window(pool, "greedy").take(110));
+        assertTrue(window(pool, "greedy").take(110, false));
         Window modest = window(pool, "modest");
-        assertTrue(modest.take(6) && modest.take(4));
-        assertFalse(modest.take(1));
+        assertTrue(modest.take(6, false) && modest.take(4, false));
+        assertFalse(modest.take(1, false));
         modest.give(6);
         assertEquals(List.of("modest"), woken);
-        assertTrue(modest.take(1));
+        assertTrue(modest.take(1, false));
         assertEquals(115, held.getCount());
     }
 
@@ -68,12 +68,12 @@ class ByteBudgetTest {
         Window holder = window(loop(), "holder");
         Window leaver = window(loop(), "leaver");
         Window next = window(loop(), "next");
-        assertTrue(holder.take(60));
-        assertFalse(leaver.take(110));
-        assertFalse(next.take(40));
+        assertTrue(holder.take(60, false));
+        assertFalse(leaver.take(110, false));
+        assertFalse(next.take(40, false));
         leaver.leave();
         assertEquals(List.of("next"), woken);
-        assertTrue(next.take(40));
+        assertTrue(next.take(40, false));
     }
 
     @Test
@@ -81,10 +81,10 @@ class ByteBudgetTest {
         BytePool pool = loop();
         Window gone = window(pool, "gone");
         Window waiting = window(pool, "waiting");
-        assertTrue(gone.take(60) && gone.take(50));
-        assertFalse(waiting.take(20));
+        assertTrue(gone.take(60, false) && gone.take(50, false));
+        assertFalse(waiting.take(20, false));
         gone.close();
-        assertTrue(waiting.take(20));
+        assertTrue(waiting.take(20, false));
         gone.give(60); // late
         assertEquals(20, held.getCount());
     }
@@ -96,15 +96,15 @@ class ByteBudgetTest {
         Window greedy = window(pool, "greedy");
         Window second = window(pool, "second");
         Window modest = window(pool, "modest");
-        assertTrue(greedy.take(110));
-        assertFalse(greedy.take(1)); // holds more than its own
-        assertFalse(second.take(41)); // more than half of what is spare
-        assertTrue(second.take(40));
-        assertFalse(second.take(1));
+        assertTrue(greedy.take(110, false));
+        assertFalse(greedy.take(1, false)); // holds more than its own
+        assertFalse(second.take(41, false)); // more than half of what is spare
+        assertTrue(second.take(40, false));
+        assertFalse(second.take(1, false));
         woken.clear();
         for (int i = 0; i < 100; i++) {
-            assertTrue(modest.take(25)); // past the others' line
-            assertFalse(modest.take(25));
+            assertTrue(modest.take(25, false)); // past the others' line
+            assertFalse(modest.take(25, false));
             modest.give(25);
         }
         assertEquals(150, held.getCount());
@@ -113,7 +113,7 @@ class ByteBudgetTest {
         assertEquals(0, held.getCount());
         greedy.leave();
         second.leave();
-        assertTrue(modest.take(110));
+        assertTrue(modest.take(110, false));
     }
 
     @Test
@@ -123,34 +123,34 @@ class ByteBudgetTest {
         Window greedy = window(pool, "greedy");
         Window modest = window(new BytePool(shared, Runnable::run), "modest");
         Window next = window(pool, "next");
-        assertTrue(greedy.take(100));
-        assertFalse(greedy.take(1)); // stands first in line
-        assertTrue(modest.take(20));
-        assertFalse(next.take(20));
+        assertTrue(greedy.take(100, false));
+        assertFalse(greedy.take(1, false)); // stands first in line
+        assertTrue(modest.take(20, false));
+        assertFalse(next.take(20, false));
         woken.clear();
         modest.give(20);
         assertEquals(List.of("next"), woken);
-        assertTrue(next.take(20));
+        assertTrue(next.take(20, false));
     }
 
     @Test
     void aSuspendedWindowLeavesTheBudgetAndReturnsInTurn() {
         Window stuck = window(loop(), "stuck");
         Window healthy = window(loop(), "healthy");
-        assertTrue(stuck.take(110));
-        assertFalse(healthy.take(110));
+        assertTrue(stuck.take(110, false));
+        assertFalse(healthy.take(110, false));
 
         stuck.suspend();
         assertEquals(List.of("healthy"), woken);
-        assertTrue(healthy.take(110));
+        assertTrue(healthy.take(110, false));
         assertEquals(220, held.getCount());
 
         assertFalse(stuck.resume());
-        assertFalse(stuck.take(1));
+        assertFalse(stuck.take(1, false));
         healthy.give(110);
         assertEquals(List.of("healthy", "stuck"), woken);
         assertTrue(stuck.resume());
-        assertFalse(healthy.take(110));
+        assertFalse(healthy.take(110, false));
         stuck.give(110);
         assertEquals(0, held.getCount());
     }
@@ -170,14 +170,14 @@ class ByteBudgetTest {
 
         assertEquals(List.of("recovered"), woken);
         assertTrue(recovered.resume());
-        assertTrue(late.take(5), "a read");
+        assertTrue(late.take(5, false), "a read");
         late.retrySuspend();
         assertEquals(5, late.held());
     }
 
     private Window suspendedWith(long bytes, String name) {
         Window window = window(loop(), name);
-        assertTrue(window.take(bytes));
+        assertTrue(window.take(bytes, false));
         window.suspend();
         return window;
     }
@@ -193,10 +193,10 @@ class ByteBudgetTest {
         first.give(50);
 
         Window second = window(loop(), "second");
-        assertTrue(second.take(110));
+        assertTrue(second.take(110, false));
         second.suspend();
         Window third = window(loop(), "third");
-        assertTrue(third.take(110));
+        assertTrue(third.take(110, false));
         third.suspend();
         assertEquals(110, third.held(), "the share is full");
 

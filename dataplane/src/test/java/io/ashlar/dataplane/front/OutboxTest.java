@@ -44,7 +44,7 @@ class OutboxTest {
     }
 
     private void reply() {
-        assertTrue(window.take(COST));
+        assertTrue(window.take(COST, false));
         outbox.addLast(new byte[COST], 0, COST, COST);
         outbox.drain();
     }
@@ -75,7 +75,7 @@ class OutboxTest {
     void nothingCountsOnceTheChannelIsClosed() {
         socket.full = true;
         reply();
-        assertTrue(window.take(COST));
+        assertTrue(window.take(COST, false));
         outbox.addLast(new byte[COST], 0, COST, COST);
         var _ = socket.close();
         assertThrows(ClosedChannelException.class, socket::checkException);

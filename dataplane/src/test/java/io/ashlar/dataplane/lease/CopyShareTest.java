@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.coordinator.CopyBudget;
+import io.ashlar.dataplane.coordinator.ListPermits;
 import io.ashlar.metadata.model.ClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ final class CopyShareTest {
         for (int i = 0; i < 100; i++) {
             share.copying(true);
         }
-        assertTrue(new CopyBudget(share.forOneVolume(), 0).take(4096, 0));
+        assertTrue(new CopyBudget(share.forOneVolume(), 0, new ListPermits()).take(4096, 0));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.nbd.protocol.Access;
 import java.io.IOException;
@@ -23,15 +24,18 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessListTest {
 
     private static final AccessList RULES =
-            AccessList.parse(
-                    List.of(
-                            "# client   volume   what",
-                            "db-1       db-*     rw",
-                            "",
-                            "backup     db-9     none # not this one",
-                            "backup     *        ro",
-                            "anonymous  public   ro",
-                            "*          pub.ic   rw"));
+            AccessList.of(
+                    new TextFile(
+                            Path.of("access rules"),
+                            List.of(
+                                    "# client   volume   what",
+                                    "db-1       db-*     rw",
+                                    "",
+                                    "backup     db-9     none # not this one",
+                                    "backup     *        ro",
+                                    "anonymous  public   ro",
+                                    "*          pub.ic   rw")),
+                    false);
 
     @TempDir static Path scratch;
     private static AccessRules.Client db1;
@@ -78,16 +82,26 @@ class AccessListTest {
 
     @Test
     void namesTheLineThatIsNoRule() {
-        IllegalArgumentException e =
+        StorageException e =
                 assertThrows(
-                        IllegalArgumentException.class,
-                        () -> AccessList.parse(List.of("a b rw", "a b write")));
+                        StorageException.class,
+                        () ->
+                                AccessList.of(
+                                        new TextFile(
+                                                Path.of("access rules"),
+                                                List.of("a b rw", "a b write")),
+                                        false));
         assertTrue(String.valueOf(e.getMessage()).contains("line 2"), e::getMessage);
     }
 
     @Test
     void keywordsMayBeWrittenInAnyLetterCase() {
-        AccessList shouted = AccessList.parse(List.of("Anonymous public RO", "db-1 * Rw"));
+        AccessList shouted =
+                AccessList.of(
+                        new TextFile(
+                                Path.of("access rules"),
+                                List.of("Anonymous public RO", "db-1 * Rw")),
+                        false);
 
         assertEquals(Access.READ_ONLY, shouted.access(NOBODY, "public"));
         assertEquals(Access.READ_WRITE, shouted.access(db1, "public"));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.Await;
@@ -210,7 +211,7 @@ class RottenPlacesTest {
             assertEquals(List.of(), inspector.damagedCopies());
             Path image = directory.resolve(damage + ".raw");
             try (FileChannel raw = FileChannel.open(image, CREATE_NEW, READ, WRITE)) {
-                inspector.export(mirror, raw, 0, (long) PAGES * PAGE);
+                inspector.export(mirror, raw, 0, (long) PAGES * PAGE, BlockCipher.NONE, 0);
                 for (int page = 0; page < PAGES; page++) {
                     byte[] found = new byte[length(page)];
                     raw.read(ByteBuffer.wrap(found), (long) page * PAGE);

@@ -19,6 +19,7 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.dataplane.store.log.Samples;
 import io.ashlar.dataplane.volume.VolumeActivity;
@@ -64,7 +65,7 @@ final class MirrorActivityTest {
     private boolean hasBusyNeighbour(String volume, MirrorRequest request) throws Exception {
         Samples.format(directory, "32MiB");
         EventLoopGroup loops = Transport.best().loops(1);
-        try (LogStore device = LogStore.open(directory, CLUSTER)) {
+        try (LogStore device = LogStore.open(directory, CLUSTER, LogOptions.DEFAULT)) {
             Devices devices = new Devices(List.of(device));
             Shard shard = OneMirrorVolume.isolatedShard(loops.next(), Timing.DEFAULT, devices);
             StoredMirror stored =

@@ -9,6 +9,7 @@ import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.FromHolder;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.net.wire.Identity;
+import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.HashMap;
@@ -117,7 +118,7 @@ final class ForwardingBugs {
         public void returned(FrontEnd at, ServerId holder, FromHolder message) {
             ForwardReply reply =
                     message.reply() instanceof ForwardReply.Opened opened
-                            ? new ForwardReply.Opened(opened.sizeBytes(), 0, false)
+                            ? new ForwardReply.Opened(opened.sizeBytes(), 0, false, Admission.OPEN)
                             : message.reply();
             at.forwarder()
                     .received(

@@ -75,9 +75,6 @@ final class ModelOrigin implements OriginSource {
     }
 
     @Override
-    public void look() {}
-
-    @Override
     public boolean found() {
         return true;
     }

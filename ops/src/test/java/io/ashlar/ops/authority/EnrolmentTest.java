@@ -11,6 +11,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Machine;
 import io.ashlar.common.config.MachineList;
 import io.ashlar.common.config.ServerCertificate;
+import io.ashlar.common.config.TextFile;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.crypt.SealingKey;
@@ -279,7 +280,8 @@ class EnrolmentTest {
                 new Security(
                         Optional.of(files),
                         TlsMode.MUTUAL,
-                        AccessList.parse(List.of("* * rw")),
+                        AccessList.of(
+                                new TextFile(Path.of("access rules"), List.of("* * rw")), false),
                         MasterKeys.NONE,
                         Optional.empty());
         Instant past = Instant.now().minus(Duration.ofDays(1));

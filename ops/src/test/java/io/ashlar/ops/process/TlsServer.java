@@ -2,6 +2,7 @@ package io.ashlar.ops.process;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.TextFile;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.ServerId;
@@ -62,7 +63,9 @@ public final class TlsServer implements AutoCloseable {
                         new Security(
                                 Optional.of(member()),
                                 mode,
-                                AccessList.parse(List.of(rules)),
+                                AccessList.of(
+                                        new TextFile(Path.of("access rules"), List.of(rules)),
+                                        false),
                                 MasterKeys.NONE,
                                 Optional.empty()),
                         cluster,

@@ -21,10 +21,6 @@ public final class Violation implements Pdu {
         this.message = message;
     }
 
-    public FatalError error() {
-        return error;
-    }
-
     /** Returns a description for the log. It contains no text from the host. */
     public String message() {
         return message;

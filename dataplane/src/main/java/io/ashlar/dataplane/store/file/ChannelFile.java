@@ -202,7 +202,8 @@ final class ChannelFile implements DeviceFile {
 
     private ByteSource directReader() {
         try {
-            return new DirectReader(path);
+            NativeFile file = NativeFile.openDirect(path);
+            return new DirectReader(file, file.directAlignment());
         } catch (IOException e) {
             LOG.warn(
                     "direct reads are unavailable for {}, so it is scrubbed through"

@@ -5,7 +5,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.Path;
 
 /**
  * Reads a file with direct I/O. The kernel first writes back dirty pages of the range, and caches
@@ -23,19 +22,6 @@ final class DirectReader implements ByteSource, AutoCloseable {
 
     private final Arena arena = Arena.ofShared(); // used by different threads
     private final MemorySegment buffer;
-
-    /**
-     * Opens a second descriptor for {@code path}.
-     *
-     * @throws IOException if the file system does not support direct I/O
-     */
-    DirectReader(Path path) throws IOException {
-        this(NativeFile.openDirect(path));
-    }
-
-    private DirectReader(NativeFile file) {
-        this(file, file.directAlignment());
-    }
 
     /**
      * Takes ownership of a file whose direct reads need this alignment. ZFS may ask for many MiB.

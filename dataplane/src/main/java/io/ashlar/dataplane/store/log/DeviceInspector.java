@@ -285,11 +285,6 @@ public final class DeviceInspector implements AutoCloseable {
         }
     }
 
-    /** Exports a mirror to a raw image without decrypting it. */
-    public List<BadBlock> export(MirrorId id, FileChannel image, long at, long end) {
-        return export(id, image, at, end, BlockCipher.NONE, 0);
-    }
-
     /**
      * Exports a mirror to a raw image, which may already hold other mirrors. Holes and damaged
      * blocks are skipped. Returns the damaged blocks.

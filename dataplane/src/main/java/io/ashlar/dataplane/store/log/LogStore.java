@@ -49,11 +49,6 @@ public final class LogStore implements DeviceStore {
         this.thread = thread;
     }
 
-    /** Opens the device in {@code directory} with {@link LogOptions#DEFAULT}. */
-    public static LogStore open(Path directory, ClusterId cluster) {
-        return open(directory, cluster, LogOptions.DEFAULT);
-    }
-
     /**
      * Opens and recovers the device in {@code directory}, and locks it until {@link #close}.
      *

@@ -57,7 +57,8 @@ final class GoldenMessages {
             ClusterId.parse("00112233-4455-6677-8899-aabbccddeeff");
 
     private static final Lineage LINEAGE = new Lineage(2, 3, 1, Long.MAX_VALUE);
-    private static final DeviceId DEVICE = DeviceId.parse("01234567-89ab-cdef-0123-456789abcdef");
+    private static final DeviceId DEVICE =
+            new DeviceId(UUID.fromString("01234567-89ab-cdef-0123-456789abcdef"));
 
     private static final WrappedKey KEY =
             new WrappedKey(DEVICE.value(), new MasterId("2026", "0123456789abcdef"), "c2VhbGVk");
@@ -352,7 +353,7 @@ final class GoldenMessages {
 
     private static Stream<ForwardReply> forwardReplies() {
         return Stream.of(
-                new ForwardReply.Opened(0x4_0000_0000L, 88, true),
+                new ForwardReply.Opened(0x4_0000_0000L, 88, true, Admission.OPEN),
                 new ForwardReply.Refused(ErrorCode.HELD, "nicht hier"),
                 new ForwardReply.Data(89, ragged()),
                 new ForwardReply.Done(90),

@@ -35,6 +35,7 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
+import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.HostIdentity;
 import io.ashlar.dataplane.volume.HostLosses;
@@ -135,7 +136,9 @@ public final class RandomMessages {
                 from(new MirrorReply.Copied(number())),
                 from(new MirrorReply.Ready(number())),
                 from(new MirrorReply.Failed(code(), "Gerät " + number() + " voll")),
-                from(new ForwardReply.Opened(number(), number(), random.nextBoolean())),
+                from(
+                        new ForwardReply.Opened(
+                                number(), number(), random.nextBoolean(), Admission.OPEN)),
                 from(new ForwardReply.RollCall()),
                 from(
                         new ForwardReply.PathChanged(

@@ -26,6 +26,7 @@ import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
+import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -112,7 +113,7 @@ class SpaceModelTest {
             device = new DeviceId(new UUID(4, n));
             path = Files.createDirectory(directory.resolve("disk" + n));
             DeviceFormat.format(path, device, CLUSTER, ByteSize.parse("256MiB"));
-            store = LogStore.open(path, CLUSTER);
+            store = LogStore.open(path, CLUSTER, LogOptions.DEFAULT);
             accepted(
                     new Command.RegisterServer(
                             self.server(),
@@ -139,7 +140,7 @@ class SpaceModelTest {
 
         void restart() {
             store.close();
-            store = LogStore.open(path, CLUSTER);
+            store = LogStore.open(path, CLUSTER, LogOptions.DEFAULT);
         }
     }
 

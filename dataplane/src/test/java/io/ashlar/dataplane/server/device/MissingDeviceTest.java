@@ -265,7 +265,8 @@ class MissingDeviceTest {
         Files.setPosixFilePermissions(device, open);
 
         DeviceFormat.replace(foreign);
-        assertThrows(StorageException.class, () -> LogStore.open(foreign, CLUSTER));
+        assertThrows(
+                StorageException.class, () -> LogStore.open(foreign, CLUSTER, LogOptions.DEFAULT));
         open().close();
 
         assertEquals(open, Files.getPosixFilePermissions(foreign));

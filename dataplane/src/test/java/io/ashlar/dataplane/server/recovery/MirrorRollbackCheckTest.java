@@ -13,6 +13,7 @@ import io.ashlar.dataplane.server.ScriptedClient;
 import io.ashlar.dataplane.server.control.Notices;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.dataplane.store.log.Samples;
 import io.ashlar.metadata.api.Answer;
@@ -42,7 +43,7 @@ final class MirrorRollbackCheckTest {
     @BeforeEach
     void open(@TempDir Path directory) {
         Samples.format(directory, "32MiB");
-        device = LogStore.open(directory, CLUSTER);
+        device = LogStore.open(directory, CLUSTER, LogOptions.DEFAULT);
     }
 
     private MirrorRollbackCheck check(Answer answer) {

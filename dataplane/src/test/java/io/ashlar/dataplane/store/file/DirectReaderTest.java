@@ -39,7 +39,8 @@ class DirectReaderTest {
             return abort("the directory for temporary files is on no disk");
         }
         try {
-            return new DirectReader(file);
+            NativeFile opened = NativeFile.openDirect(file);
+            return new DirectReader(opened, opened.directAlignment());
         } catch (IOException e) {
             return abort("no direct I/O in the directory for temporary files: " + e);
         }

@@ -230,7 +230,8 @@ class CompressionTest {
         ForgetfulDisk other = new ForgetfulDisk();
         BenchDevice target = formatted(other, 64);
         BlockSet stale = TestValues.blocks(Samples.range(0, pages * PAGE));
-        target.append(Samples.M1, new JournalRecord.ResyncStart(new Position(1, seq), stale));
+        target.append(
+                Samples.M1, new JournalRecord.ResyncStart(new Position(1, seq), stale, List.of()));
         List<List<StoreAnswer>> answers = new ArrayList<>();
         for (int page = 0; page < pages; page++) {
             PageImage image = device.image(Samples.M1, page, stale.mask(page));
@@ -252,7 +253,8 @@ class CompressionTest {
         BenchDevice target = formatted(new ForgetfulDisk(), 64);
         target.create(Samples.M2, 2, (long) PAGES * PAGE);
         BlockSet stale = TestValues.blocks(Samples.range(0, pages * PAGE));
-        target.append(Samples.M2, new JournalRecord.ResyncStart(new Position(1, seq), stale));
+        target.append(
+                Samples.M2, new JournalRecord.ResyncStart(new Position(1, seq), stale, List.of()));
         for (int first = 0, writes = 0; first < pages * PAGE; first += blocksPerCopy) {
             target.change(Samples.M1, ++writes, Samples.data(0, Samples.payload(1, 1)));
             BlockSet part = TestValues.blocks(Samples.range(first, blocksPerCopy));
@@ -266,7 +268,7 @@ class CompressionTest {
     void shortLongAndOfflineReadsDecompress(@TempDir Path directory) {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, new ByteSize(64L * MIB));
         Payload data = Samples.compressible(1, PAGE);
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             store.compress(_ -> true);
             BlockingClient client = new BlockingClient(store);
             client.create(Samples.M1, 1, PAGE);
@@ -378,7 +380,8 @@ class CompressionTest {
             write(block, Samples.payload(block, 8));
         }
         BlockSet stale = TestValues.blocks(Samples.range(0, 10 * PAGE));
-        device.append(Samples.M1, new JournalRecord.ResyncStart(new Position(1, seq), stale));
+        device.append(
+                Samples.M1, new JournalRecord.ResyncStart(new Position(1, seq), stale, List.of()));
         for (int page = 0; page < 10; page++) {
             PageImage image = device.image(Samples.M1, page, stale.mask(page));
             device.append(Samples.M1, new JournalRecord.CopyPage(image));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -161,7 +162,10 @@ class DamageTest {
             Path image = directory.resolve("image");
             assertEquals(List.of(), inspector.damagedCopies());
             try (FileChannel out = FileChannel.open(image, CREATE_NEW, WRITE)) {
-                assertEquals(List.of(), inspector.export(Samples.M1, out, 0, 600L << Blocks.SHIFT));
+                assertEquals(
+                        List.of(),
+                        inspector.export(
+                                Samples.M1, out, 0, 600L << Blocks.SHIFT, BlockCipher.NONE, 0));
             }
             byte[] bytes = Files.readAllBytes(image);
             assertEquals(600 << Blocks.SHIFT, bytes.length);

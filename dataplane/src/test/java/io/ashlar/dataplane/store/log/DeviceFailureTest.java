@@ -293,7 +293,9 @@ class DeviceFailureTest {
     @Test
     void anOpenThatFailsLeavesNoFileOpen() throws IOException {
         Files.delete(directory.resolve("map-b"));
-        assertThrows(StorageException.class, () -> LogStore.open(directory, Samples.CLUSTER));
+        assertThrows(
+                StorageException.class,
+                () -> LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT));
         assertThrows(StorageException.class, () -> DeviceInspector.open(directory));
         assertEquals(List.of(), openFilesBelow(directory));
     }

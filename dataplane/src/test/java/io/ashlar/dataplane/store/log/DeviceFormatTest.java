@@ -61,7 +61,7 @@ class DeviceFormatTest {
     @Test
     void theLongestChangeFitsIntoTheSmallestDevice(@TempDir Path directory) {
         Samples.format(directory, "16MiB");
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             BlockingClient client = new BlockingClient(store);
             client.create(Samples.M1, 1, 1000);
             client.done(Samples.M1, Samples.write(1, 1, 0, Samples.payload(1, 256)));

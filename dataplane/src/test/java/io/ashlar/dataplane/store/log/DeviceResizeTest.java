@@ -74,7 +74,7 @@ class DeviceResizeTest {
     void aFullDeviceTakesMoreDataAfterItHasGrown(@TempDir Path directory) {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, new ByteSize(32 * MIB));
         int before;
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             new BlockingClient(store).create(Samples.M1, 1, 1 << 16);
             before = fill(store, 0);
             assertRefused(ErrorCode.IN_USE, directory, 96 * MIB);
@@ -86,11 +86,11 @@ class DeviceResizeTest {
                 96 * MIB, DeviceResize.grow(directory, Optional.empty(), _ -> 97 * MIB).bytes());
 
         int after;
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             after = fill(store, before);
         }
         assertTrue(after > 3 * before, after + " writes after " + before);
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             for (int i = 0; i < after; i++) {
                 assertEquals(
                         Samples.payload(i, 64),

@@ -44,7 +44,8 @@ class GoldenFormatTest {
         device.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
         device.settle(Samples.M1, Samples.zero(1, 2, Samples.range(300, 2), true));
         BlockSet stale = TestValues.blocks(Samples.range(3, 4));
-        device.append(Samples.M1, new JournalRecord.ResyncStart(new Position(2, 9), stale));
+        device.append(
+                Samples.M1, new JournalRecord.ResyncStart(new Position(2, 9), stale, List.of()));
         PageImage image =
                 new PageImage(
                         0,

@@ -42,7 +42,7 @@ class GoldenKeptTest {
     private static final int SEGMENT = 40 << 10;
     private static final JournalRecord.ResyncStart RESYNC =
             new JournalRecord.ResyncStart(
-                    new Position(2, 9), TestValues.blocks(Samples.range(3, 4)));
+                    new Position(2, 9), TestValues.blocks(Samples.range(3, 4)), List.of());
 
     /** The later changes. Those above the floor form the tail. */
     private static final List<JournalRecord.Write> CHANGES =

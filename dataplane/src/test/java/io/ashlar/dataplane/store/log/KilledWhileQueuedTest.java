@@ -50,12 +50,12 @@ final class KilledWhileQueuedTest {
 
     private static void killAndCheck(Path directory, int... writesOfEachLife) throws Exception {
         Samples.format(directory, "256MiB");
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             new BlockingClient(store).create(Samples.M1, 1, PLACES * BLOCKS);
         }
         for (int writes : writesOfEachLife) {
             long answered = killAfter(writes, directory);
-            try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+            try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
                 StoredMirror found = store.recovered().getFirst();
                 long last = found.last().seq();
                 assertTrue(last >= answered, last + " of " + answered);
@@ -112,7 +112,8 @@ final class KilledWhileQueuedTest {
         private Writer() {}
 
         public static void main(String[] args) {
-            try (LogStore store = LogStore.open(Path.of(args[0]), Samples.CLUSTER)) {
+            try (LogStore store =
+                    LogStore.open(Path.of(args[0]), Samples.CLUSTER, LogOptions.DEFAULT)) {
                 store.expectReads(Samples.M1, false);
                 long seq = store.recovered().getFirst().last().seq();
                 while (!System.out.checkError()) {

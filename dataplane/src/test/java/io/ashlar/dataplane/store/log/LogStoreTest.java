@@ -69,7 +69,7 @@ class LogStoreTest {
     }
 
     private void open() {
-        store = LogStore.open(directory, CLUSTER);
+        store = LogStore.open(directory, CLUSTER, LogOptions.DEFAULT);
         client = new BlockingClient(store);
     }
 
@@ -136,7 +136,7 @@ class LogStoreTest {
     void aCopiedPageTakesOverContentAndSeqsAsTheyAre() {
         client.done(M1, write(1, 1, 300, payload(1, 3)));
         BlockSet stale = TestValues.blocks(range(300, 4));
-        client.append(M1, new JournalRecord.ResyncStart(new Position(2, 50), stale));
+        client.append(M1, new JournalRecord.ResyncStart(new Position(2, 50), stale, List.of()));
         PageImage image =
                 new PageImage(
                         1,
@@ -335,7 +335,9 @@ class LogStoreTest {
 
     private String assertCode(ErrorCode code, ClusterId cluster) {
         StorageException e =
-                assertThrows(StorageException.class, () -> LogStore.open(directory, cluster));
+                assertThrows(
+                        StorageException.class,
+                        () -> LogStore.open(directory, cluster, LogOptions.DEFAULT));
         assertEquals(code, e.code());
         return String.valueOf(e.getMessage());
     }

@@ -29,7 +29,7 @@ class MirrorSizesTest {
         Samples.format(directory, "32MiB");
         Map<MirrorId, Long> exact = Map.of(DENSE, 100L * Blocks.SIZE, TRIMMED, 10L * Blocks.SIZE);
         BlockRange written = new BlockRange(0, 100);
-        try (LogStore store = LogStore.open(directory, CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, CLUSTER, LogOptions.DEFAULT)) {
             BlockingClient client = new BlockingClient(store);
             for (MirrorId mirror : List.of(DENSE, TRIMMED)) {
                 client.create(mirror, mirror.value(), 512);
@@ -41,7 +41,7 @@ class MirrorSizesTest {
             client.change(TRIMMED, 3, new Change.Zero(new BlockRange(10, 90), true));
             assertEquals(exact, sizes(store));
         }
-        try (LogStore store = LogStore.open(directory, CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, CLUSTER, LogOptions.DEFAULT)) {
             BlockingClient client = new BlockingClient(store);
             assertEquals(
                     110L * Blocks.SIZE,

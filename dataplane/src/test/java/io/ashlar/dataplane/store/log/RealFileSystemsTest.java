@@ -47,7 +47,7 @@ class RealFileSystemsTest {
 
     private static LogStore newDevice(Path at) throws IOException {
         Samples.format(Files.createDirectory(at), "64MiB");
-        LogStore store = LogStore.open(at, Samples.CLUSTER);
+        LogStore store = LogStore.open(at, Samples.CLUSTER, LogOptions.DEFAULT);
         new BlockingClient(store).create(Samples.M1, 1, 1000);
         return store;
     }
@@ -70,7 +70,7 @@ class RealFileSystemsTest {
             if (copied) {
                 assertTrue(LoopDisk.run("bash", "-ec", REPLACE_BY_COPY, device.toString()));
             }
-            try (LogStore store = LogStore.open(device, Samples.CLUSTER)) {
+            try (LogStore store = LogStore.open(device, Samples.CLUSTER, LogOptions.DEFAULT)) {
                 BlockingClient client = new BlockingClient(store);
                 for (int i = 0; i < 80; i++) { // until segments are reused
                     write(client, BLOCKS);
@@ -89,7 +89,7 @@ class RealFileSystemsTest {
                 client.done(Samples.M1, new StoreRequest.Sync());
                 assertEquals(Optional.empty(), store.failure());
             }
-            try (LogStore store = LogStore.open(device, Samples.CLUSTER)) {
+            try (LogStore store = LogStore.open(device, Samples.CLUSTER, LogOptions.DEFAULT)) {
                 BlockingClient client = new BlockingClient(store);
                 assertEquals(seq, store.recovered().getFirst().last().seq());
                 assertEquals(0, store.roomBytes());
@@ -122,7 +122,7 @@ class RealFileSystemsTest {
             assertTrue(
                     LoopDisk.run(
                             "cp", "-a", "--sparse=always", original.toString(), copy.toString()));
-            try (LogStore store = LogStore.open(copy, Samples.CLUSTER)) {
+            try (LogStore store = LogStore.open(copy, Samples.CLUSTER, LogOptions.DEFAULT)) {
                 BlockingClient client = new BlockingClient(store);
                 client.done(Samples.M1, new StoreRequest.Sync());
                 long roomBefore = store.roomBytes();

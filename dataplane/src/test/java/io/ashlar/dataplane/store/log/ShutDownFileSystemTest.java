@@ -53,7 +53,7 @@ class ShutDownFileSystemTest {
     private LogStore newDeviceOnExt4() throws IOException {
         mountOne("ext4");
         Samples.format(disk, "32MiB");
-        return LogStore.open(disk, Samples.CLUSTER);
+        return LogStore.open(disk, Samples.CLUSTER, LogOptions.DEFAULT);
     }
 
     @AfterEach
@@ -74,7 +74,7 @@ class ShutDownFileSystemTest {
             shutDown();
         }
         mounted.orElseThrow().remount();
-        try (LogStore store = LogStore.open(disk, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(disk, Samples.CLUSTER, LogOptions.DEFAULT)) {
             StoredMirror mirror = store.recovered().getFirst();
             assertEquals(1, mirror.last().seq());
             assertTrue(mirror.standing().suspect());

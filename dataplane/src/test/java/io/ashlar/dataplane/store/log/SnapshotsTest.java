@@ -61,7 +61,7 @@ class SnapshotsTest {
     }
 
     private void open() {
-        store = LogStore.open(directory, CLUSTER);
+        store = LogStore.open(directory, CLUSTER, LogOptions.DEFAULT);
         client = new BlockingClient(store);
     }
 
@@ -215,7 +215,7 @@ class SnapshotsTest {
         client.done(M1, write(1, 1, 10, payload(1, 2)));
         cut(7, 2);
         BlockSet stale = TestValues.blocks(range(10, 2));
-        JournalRecord start = new JournalRecord.ResyncStart(new Position(2, 8), stale);
+        JournalRecord start = new JournalRecord.ResyncStart(new Position(2, 8), stale, List.of());
         client.append(M1, start);
         assertEquals(List.of(), cuts());
         client.done(M1, write(2, 9, 10, payload(9, 1)));

@@ -117,7 +117,7 @@ final class SpaceAdmissionTest {
     private void startResync(BlockRange missed) {
         Position start = new Position(1, seqs.getOrDefault(M2, 0L));
         BlockSet stale = TestValues.blocks(missed);
-        device.append(M2, new JournalRecord.ResyncStart(start, stale));
+        device.append(M2, new JournalRecord.ResyncStart(start, stale, List.of()));
     }
 
     private boolean copy(int page) {

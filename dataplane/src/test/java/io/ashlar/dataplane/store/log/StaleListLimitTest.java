@@ -16,6 +16,7 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +54,8 @@ final class StaleListLimitTest {
         BlockSet stale = TestValues.blocks(new BlockRange(0, blocks));
         return accepts(
                 mirror,
-                new StoreRequest.Append(new JournalRecord.ResyncStart(new Position(1, 9), stale)));
+                new StoreRequest.Append(
+                        new JournalRecord.ResyncStart(new Position(1, 9), stale, List.of())));
     }
 
     @Test

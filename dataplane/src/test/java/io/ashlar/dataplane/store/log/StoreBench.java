@@ -117,7 +117,7 @@ final class StoreBench {
      */
     private static void recovery(Path directory) {
         int blocks = 100 << 18;
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             StoreBench bench = new StoreBench(store);
             bench.done(new StoreRequest.Create(Samples.label(5, blocks)));
             bench.blocks = blocks;
@@ -126,7 +126,7 @@ final class StoreBench {
         }
         long cpu = cpuNanos();
         long start = System.nanoTime();
-        LogStore store = LogStore.open(directory, Samples.CLUSTER);
+        LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT);
         long opened = System.nanoTime();
         long opening = cpuNanos() - cpu;
         store.close();
@@ -242,7 +242,7 @@ final class StoreBench {
 
     /** Scrubs 512 MiB page by page, first after sequential and then after random writes. */
     private static void scrub(Path directory) {
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             StoreBench bench = new StoreBench(store);
             bench.done(new StoreRequest.Create(Samples.label(5, BLOCKS)));
             bench.blocks = BLOCKS / 4;
@@ -277,7 +277,7 @@ final class StoreBench {
     private static void workloads(Path directory) throws IOException {
         BufferedReader in =
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER, LogOptions.DEFAULT)) {
             StoreBench bench = new StoreBench(store);
             bench.done(new StoreRequest.Create(Samples.label(5, BLOCKS)));
             for (String line = in.readLine(); line != null; line = in.readLine()) {

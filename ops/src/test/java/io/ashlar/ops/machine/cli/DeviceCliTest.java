@@ -22,6 +22,7 @@ import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
+import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.ops.cli.CommandRunner;
 import io.ashlar.ops.json.Json;
@@ -60,7 +61,7 @@ class DeviceCliTest extends CommandRunner {
     void fill() throws IOException {
         device = Files.createDirectory(scratch.resolve("device"));
         DeviceFormat.format(device, new DeviceId(new UUID(3, 4)), CLUSTER, ByteSize.parse("32MiB"));
-        try (LogStore store = LogStore.open(device, CLUSTER)) {
+        try (LogStore store = LogStore.open(device, CLUSTER, LogOptions.DEFAULT)) {
             Random random = new Random(1);
             for (int extent : List.of(0, 2)) {
                 MirrorId mirror = new MirrorId(10 + extent);
@@ -190,8 +191,9 @@ class DeviceCliTest extends CommandRunner {
         BlockSet stale = new BlockSet();
         stale.add(new BlockRange(255, 3));
         stale.add(new BlockRange(511, 1));
-        try (LogStore store = LogStore.open(device, CLUSTER)) {
-            JournalRecord start = new JournalRecord.ResyncStart(new Position(2, 9), stale);
+        try (LogStore store = LogStore.open(device, CLUSTER, LogOptions.DEFAULT)) {
+            JournalRecord start =
+                    new JournalRecord.ResyncStart(new Position(2, 9), stale, List.of());
             done(store, new MirrorId(10), new StoreRequest.Append(start));
         }
 
@@ -200,7 +202,7 @@ class DeviceCliTest extends CommandRunner {
 
     @Test
     void aNewMirrorWhoseResyncHasNotBegunLacksEverything() throws IOException {
-        try (LogStore store = LogStore.open(device, CLUSTER)) {
+        try (LogStore store = LogStore.open(device, CLUSTER, LogOptions.DEFAULT)) {
             done(store, new MirrorId(11), new StoreRequest.Create(label(1, EXTENT_BLOCKS)));
         }
 
@@ -285,7 +287,7 @@ class DeviceCliTest extends CommandRunner {
         String dir = device.toString();
         refused(words("device", "inspect", scratch.resolve("none").toString()), "none", "mounted");
         refused(words("device", "inspect", scratch.toString()), "not an Ashlar device");
-        try (LogStore _ = LogStore.open(device, CLUSTER)) {
+        try (LogStore _ = LogStore.open(device, CLUSTER, LogOptions.DEFAULT)) {
             refused(words("device", "verify", dir), dir, "open in another process", "stop");
         }
         try (RandomAccessFile log = new RandomAccessFile(device.resolve("log").toFile(), "rw")) {

@@ -30,6 +30,7 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceInspector;
+import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.ops.machine.ExportReport;
 import java.io.IOException;
@@ -88,7 +89,7 @@ final class CloneExportTest {
         Path path = Files.createDirectory(directory.resolve(name));
         DeviceFormat.format(
                 path, new DeviceId(UUID.randomUUID()), CLUSTER, ByteSize.parse("32MiB"));
-        return LogStore.open(path, CLUSTER);
+        return LogStore.open(path, CLUSTER, LogOptions.DEFAULT);
     }
 
     private static Change data(int first, int count, int value) {
@@ -277,7 +278,8 @@ final class CloneExportTest {
     @Test
     void aMirrorThatIsOutOfSyncGivesNoWholeImage() {
         assertTrue(export("v1", "far").whole());
-        try (LogStore store = LogStore.open(directory.resolve("far"), CLUSTER)) {
+        try (LogStore store =
+                LogStore.open(directory.resolve("far"), CLUSTER, LogOptions.DEFAULT)) {
             submit(store, 1, inSync(2));
         }
         add = true;

@@ -145,11 +145,6 @@ public final class Compressor {
         return pace.throttles() && (task != null || awaitsMaps || busy()) && isWanted(mirror);
     }
 
-    /** Returns whether a read is in flight. */
-    public boolean awaitsRead() {
-        return awaitsMaps || pinsSegments();
-    }
-
     /** Returns whether a read of blocks keeps their segments from being freed. */
     public boolean pinsSegments() {
         return task != null && !task.ended();
