@@ -60,25 +60,12 @@ import java.util.stream.Stream;
  */
 public final class ServedEpoch {
 
-    /** The component that holds the lease for this epoch. */
-    interface Owner {
-
-        /** The volume's last known name. */
-        String name();
-
-        /** Called when clients can attach. */
-        void serves();
-
-        /** Called when the coordinator has stepped down, before its clients are told. */
-        void ended(ServedEpoch epoch);
-    }
-
     /** An idle coordinator keeps its lease this long, in case a client reconnects. */
     private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final LeaseContext context;
     private final LeaseWatcher watcher;
-    private final Owner owner;
+    private final VolumeHost owner;
 
     /**
      * The volume's row as of the lease grant. Size, policy and publications are fixed for the whole
@@ -135,7 +122,7 @@ public final class ServedEpoch {
     ServedEpoch(
             LeaseContext context,
             LeaseWatcher watcher,
-            Owner owner,
+            VolumeHost owner,
             long number,
             VolumeView view,
             BlockCipher cipher) {

@@ -290,7 +290,7 @@ public final class VolumeHost {
             fail(e.code(), String.valueOf(e.getMessage()));
             return;
         }
-        ServedEpoch next = new ServedEpoch(context, watcher, new Owner(), granted, view, cipher);
+        ServedEpoch next = new ServedEpoch(context, watcher, this, granted, view, cipher);
         epoch = Optional.of(next);
         if (yielded && context.now() - yieldUntil < YIELD_MEMORY_NANOS) {
             next.coordinator().trustOwnLink(); // no other server has done better
@@ -376,40 +376,32 @@ public final class VolumeHost {
         fail(ErrorCode.HELD, "volume '" + name + "' is handed over to another server");
     }
 
-    private final class Owner implements ServedEpoch.Owner {
-
-        @Override
-        public String name() {
-            return name;
+    /** Called when clients can attach. */
+    void serves() {
+        if (receivedHandover) {
+            epoch.orElseThrow().locality().handedOver(context.now());
         }
 
-        @Override
-        public void serves() {
-            if (receivedHandover) {
-                epoch.orElseThrow().locality().handedOver(context.now());
-            }
+        // Attach each separately: the first client's requests may end the epoch.
+        attachWaiting();
+    }
 
-            // Attach each separately: the first client's requests may end the epoch.
-            attachWaiting();
+    /** Called when the coordinator has stepped down, before its clients are told. */
+    void ended(ServedEpoch ended) {
+        epoch = Optional.empty();
+        if (maintenanceOnly) {
+            maintenanceBackoff.ended(ended.useful(), context.now());
         }
-
-        @Override
-        public void ended(ServedEpoch ended) {
-            epoch = Optional.empty();
-            if (maintenanceOnly) {
-                maintenanceBackoff.ended(ended.useful(), context.now());
-            }
-            maintenanceOnly = false;
-            if (handover.isPresent()) {
-                handover.get().epochEnded();
-                return;
-            }
-            context.release(id, usedEpoch);
-            ended.loseAttachments();
-            ended.reportEnd();
-            if (!waiting.isEmpty()) {
-                acquire();
-            }
+        maintenanceOnly = false;
+        if (handover.isPresent()) {
+            handover.get().epochEnded();
+            return;
+        }
+        context.release(id, usedEpoch);
+        ended.loseAttachments();
+        ended.reportEnd();
+        if (!waiting.isEmpty()) {
+            acquire();
         }
     }
 }

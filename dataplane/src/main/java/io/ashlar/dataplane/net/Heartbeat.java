@@ -5,6 +5,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The heartbeat timer of one link. It distinguishes a frozen or unreachable server from an idle one
@@ -13,18 +14,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class Heartbeat {
 
-    /** The actions of the timer. */
-    interface Listener {
-
-        /** Sends a heartbeat. */
-        void beat();
-
-        /** Reports that nothing was received within the timeout. */
-        void silent(Duration since);
-    }
-
     private final LinkPace pace;
-    private final Listener listener;
+    private final Runnable send;
+    private final Consumer<Duration> onSilence;
     private Optional<EventLoop> loop = Optional.empty();
     private Optional<ScheduledFuture<?>> next = Optional.empty();
 
@@ -33,10 +25,12 @@ final class Heartbeat {
      *
      * @param timeout how long the remote server may be silent
      * @param mayIdle whether a link without messages may send heartbeats less often
+     * @param onSilence told for how long nothing was received, when that exceeds the timeout
      */
-    Heartbeat(Duration timeout, boolean mayIdle, Listener listener) {
+    Heartbeat(Duration timeout, boolean mayIdle, Runnable send, Consumer<Duration> onSilence) {
         this.pace = new LinkPace(timeout, mayIdle, System.nanoTime());
-        this.listener = listener;
+        this.send = send;
+        this.onSilence = onSilence;
     }
 
     void start(EventLoop on) {
@@ -63,9 +57,9 @@ final class Heartbeat {
         boolean timedOut = pace.timedOut(now);
         schedule();
         if (timedOut) {
-            listener.silent(Duration.ofNanos(now - pace.heardAt()));
+            onSilence.accept(Duration.ofNanos(now - pace.heardAt()));
         } else {
-            listener.beat();
+            send.run();
         }
     }
 

@@ -89,7 +89,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         Buffers.useForLink(channel);
         boolean mayIdle = called.filter(peer -> peer.shard() != PeerTarget.PROBE).isPresent();
         heartbeat =
-                new Heartbeat(silenceTimeout(endpoint.config()), mayIdle, new HeartbeatListener());
+                new Heartbeat(silenceTimeout(endpoint.config()), mayIdle, this::ping, this::silent);
         // On a slow network a PING may queue behind megabytes, so send progress also counts as a
         // sign of life.
         outbox =
@@ -384,22 +384,17 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         return Optional.empty();
     }
 
-    /** Sends PINGs from the connecting side, and closes a link that has timed out. */
-    private final class HeartbeatListener implements Heartbeat.Listener {
-
-        @Override
-        public void beat() {
-            if (open && called.isPresent()) {
-                link.ifPresent(handler::pinging);
-                sendHeartbeat(FrameType.PING);
-            }
+    /** Only the connecting side sends PINGs. */
+    private void ping() {
+        if (open && called.isPresent()) {
+            link.ifPresent(handler::pinging);
+            sendHeartbeat(FrameType.PING);
         }
+    }
 
-        @Override
-        public void silent(Duration since) {
-            endpoint.metrics().silent();
-            close("nothing received for " + since.toMillis() + " ms");
-        }
+    private void silent(Duration since) {
+        endpoint.metrics().silent();
+        close("nothing received for " + since.toMillis() + " ms");
     }
 
     @Override

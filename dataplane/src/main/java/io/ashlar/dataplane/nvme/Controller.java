@@ -10,6 +10,7 @@ import io.ashlar.dataplane.nvme.protocol.ControllerLogs;
 import io.ashlar.dataplane.nvme.protocol.Identify;
 import io.ashlar.dataplane.nvme.protocol.NamespaceInfo;
 import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.HostPath;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
  * ends when the admin queue closes, or an I/O queue fails. Runs on the volume's loop, except where
  * noted.
  */
-final class Controller implements AdminCommands.Subsystem, PathAttachment.Listener {
+final class Controller implements AdminCommands.Subsystem {
 
     private final int id;
     private final HostConnection admin;
@@ -96,8 +97,8 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         adminQueue.start();
     }
 
-    @Override
-    public boolean authenticates() {
+    /** Returns whether the host has to authenticate on each queue of this controller. */
+    boolean authenticates() {
         return admin.proof().authenticates();
     }
 
@@ -217,13 +218,13 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         reply.accept(logs.read(request));
     }
 
-    @Override
-    public void arrived() {
+    /** The first attachment accepts requests. */
+    void arrived() {
         commands.ready();
     }
 
-    @Override
-    public void changed(AnaState state, long sizeBytes) {
+    /** The state of the path or the size of the volume may have changed. */
+    void changed(AnaState state, long sizeBytes) {
         logs.state(state);
         live.changed(state);
         growTo(sizeBytes);
@@ -246,8 +247,8 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         }
     }
 
-    @Override
-    public void challenge(Runnable answered) {
+    /** See {@link HostPath#challenge}. */
+    void challenge(Runnable answered) {
         context.metrics().challenges().mark();
         if (!challenge.running()) {
             challenge.start(
@@ -264,13 +265,12 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
                 });
     }
 
-    @Override
-    public IoQueues ioQueues() {
+    IoQueues ioQueues() {
         return io;
     }
 
-    @Override
-    public void checkHost() {
+    /** Closes the queues whose connections the host has closed. */
+    void checkHost() {
         if (Hangup.of(admin.channel())) {
             close();
         } else {
@@ -278,8 +278,8 @@ final class Controller implements AdminCommands.Subsystem, PathAttachment.Listen
         }
     }
 
-    @Override
-    public void end(String why) {
+    /** Ends the controller. */
+    void end(String why) {
         admin.drop(why);
     }
 

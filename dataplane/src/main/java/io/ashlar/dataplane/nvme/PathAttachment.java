@@ -20,36 +20,12 @@ import java.util.Optional;
  */
 final class PathAttachment {
 
-    /** The controller. */
-    interface Listener {
-
-        /** The first attachment accepts requests. */
-        void arrived();
-
-        /** The state of the path or the size of the volume may have changed. */
-        void changed(AnaState state, long sizeBytes);
-
-        /** See {@link HostPath#challenge}. */
-        void challenge(Runnable answered);
-
-        IoQueues ioQueues();
-
-        /** Returns whether the host has to authenticate on each queue of this controller. */
-        boolean authenticates();
-
-        /** Closes the queues whose connections the host has closed. */
-        void checkHost();
-
-        /** Ends the controller. */
-        void end(String why);
-    }
-
     private final String name;
     private final EventLoop loop;
     private final PublicationNqn subsystem;
     private final Connect connect;
     private final TargetContext context;
-    private final Listener listener;
+    private final Controller controller;
     private final Timeout timeout = new Timeout();
     private final PathLosses losses = new PathLosses();
     private Optional<Attempt> current;
@@ -64,14 +40,14 @@ final class PathAttachment {
             PublicationNqn subsystem,
             Connect connect,
             TargetContext context,
-            Listener listener) {
+            Controller controller) {
         this.name = volume.info().name();
         this.loop = volume.loop();
         this.sizeBytes = volume.info().sizeBytes();
         this.subsystem = subsystem;
         this.connect = connect;
         this.context = context;
-        this.listener = listener;
+        this.controller = controller;
         this.current = Optional.of(new Attempt(volume));
     }
 
@@ -122,11 +98,11 @@ final class PathAttachment {
         everLost = true;
         detach();
         if (!arrived) {
-            listener.end("volume '" + name + "' is not served");
+            controller.end("volume '" + name + "' is not served");
             return;
         }
         countInaccessible(true);
-        listener.changed(AnaState.INACCESSIBLE, sizeBytes);
+        controller.changed(AnaState.INACCESSIBLE, sizeBytes);
         attachLater();
     }
 
@@ -155,12 +131,12 @@ final class PathAttachment {
         AttachedVolume volume = namespace.volume();
         if (closed || !volume.loop().equals(loop)) {
             volume.loop().execute(volume::detach);
-            listener.end("volume '" + name + "' has moved to another event loop");
+            controller.end("volume '" + name + "' has moved to another event loop");
             return;
         }
-        if (namespace.requiresAuthentication() && !listener.authenticates()) {
+        if (namespace.requiresAuthentication() && !controller.authenticates()) {
             volume.detach();
-            listener.end("the publication of '" + name + "' now requires authentication");
+            controller.end("the publication of '" + name + "' now requires authentication");
             return;
         }
         current = Optional.of(new Attempt(volume));
@@ -169,7 +145,7 @@ final class PathAttachment {
 
     private void notAttached(ErrorCode code, String why) {
         if (code == ErrorCode.NOT_FOUND || code == ErrorCode.FENCED) {
-            listener.end(why);
+            controller.end(why);
         } else {
             attachLater();
         }
@@ -194,8 +170,8 @@ final class PathAttachment {
         }
 
         void arrive() {
-            volume.onRollCall(listener::checkHost);
-            IoQueues queues = listener.ioQueues();
+            volume.onRollCall(controller::checkHost);
+            IoQueues queues = controller.ioQueues();
             volume.onRest(nanos -> queues.forEach(queue -> queue.throttleFor(nanos)));
             volume.onWritesWait(() -> queues.forEach(IoQueue::writesWait));
             volume.onResend(queues::whenBudgetAllows);
@@ -220,14 +196,14 @@ final class PathAttachment {
             report();
             if (!arrived) {
                 arrived = true;
-                listener.arrived();
+                controller.arrived();
             }
         }
 
         private void report() {
             if (usable.isPresent()) {
                 sizeBytes = volume.info().sizeBytes();
-                listener.changed(state, sizeBytes);
+                controller.changed(state, sizeBytes);
             }
         }
 
@@ -249,7 +225,7 @@ final class PathAttachment {
         @Override
         public void challenge(Runnable answered) {
             if (isCurrent()) {
-                listener.challenge(answered);
+                controller.challenge(answered);
             }
         }
 

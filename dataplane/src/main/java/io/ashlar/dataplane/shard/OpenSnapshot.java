@@ -9,6 +9,8 @@ import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.List;
@@ -34,17 +36,13 @@ final class OpenSnapshot implements AttachedVolume {
     private Runnable onLost = () -> {};
 
     OpenSnapshot(
-            ExportInfo info,
-            EventLoop loop,
-            SnapshotBlocks blocks,
-            BlockCipher cipher,
-            BiConsumer<String, Reply<SnapshotMark>> marks,
-            Consumer<OpenSnapshot> closed) {
-        this.info = info;
-        this.loop = loop;
-        this.blocks = blocks;
-        this.bytes = new SnapshotAccess(blocks, cipher);
-        this.marks = marks;
+            Shard shard, VolumeView view, SnapshotRow snapshot, Consumer<OpenSnapshot> closed) {
+        BlockCipher cipher = shard.local().cipher(view.volume()); // first, because it may throw
+        this.info = EarlierSnapshots.export(view, snapshot);
+        this.loop = shard.loop();
+        this.blocks = new SnapshotBlocks(shard, view, snapshot);
+        this.bytes = new SnapshotAccess(blocks.source(), cipher);
+        this.marks = (since, reply) -> EarlierSnapshots.mark(shard, view, snapshot, since, reply);
         this.closed = closed;
     }
 

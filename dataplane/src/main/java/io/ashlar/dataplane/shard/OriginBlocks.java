@@ -74,7 +74,7 @@ final class OriginBlocks implements OriginSource {
         blocks = opened;
         List<Consumer<BlockSource>> ready = waiting;
         waiting = new ArrayList<>();
-        ready.forEach(request -> request.accept(opened));
+        ready.forEach(request -> request.accept(opened.source()));
     }
 
     /**
@@ -109,7 +109,7 @@ final class OriginBlocks implements OriginSource {
         if (blocks == null) {
             waiting.add(request);
         } else {
-            request.accept(blocks);
+            request.accept(blocks.source());
         }
     }
 

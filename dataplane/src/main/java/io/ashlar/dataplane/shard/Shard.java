@@ -27,6 +27,7 @@ import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class Shard implements AutoCloseable {
     private final Links links;
     private final Leases leases;
     private final SnapshotReaders readers;
-    private final OpenSnapshots snapshots;
+    private final Set<OpenSnapshot> snapshots = new LinkedHashSet<>();
     private Optional<Placements> placements = Optional.empty();
     private final ControlPlane control;
 
@@ -88,7 +89,6 @@ public final class Shard implements AutoCloseable {
         this.links = new Links(this, index, peers, liveness);
         this.leases = new Leases(local, new Port(), control, new LeaseLog(notes));
         this.readers = new SnapshotReaders(this);
-        this.snapshots = new OpenSnapshots(this);
     }
 
     /** Starts the timer of a shard that is one of several. */
@@ -168,7 +168,9 @@ public final class Shard implements AutoCloseable {
      * @throws io.ashlar.common.error.StorageException {@code LOCKED} if this server lacks its key
      */
     public AttachedVolume open(VolumeView view, SnapshotRow snapshot) {
-        return snapshots.open(view, snapshot);
+        OpenSnapshot opened = new OpenSnapshot(this, view, snapshot, snapshots::remove);
+        snapshots.add(opened);
+        return opened;
     }
 
     /** Gives a snapshot of a view all its points. The reply arrives on this shard's loop. */
@@ -282,7 +284,7 @@ public final class Shard implements AutoCloseable {
             }
         }
         readers.tick();
-        snapshots.tick();
+        List.copyOf(snapshots).stream().filter(OpenSnapshot::gone).forEach(OpenSnapshot::lost);
         return !epochs.stream().allMatch(ServedEpoch::quiescent) || readers.busy();
     }
 

@@ -1,10 +1,8 @@
 package io.ashlar.dataplane.shard;
 
-import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.coordinator.BlockSource;
 import io.ashlar.dataplane.coordinator.LayeredBlocks;
 import io.ashlar.dataplane.coordinator.SnapshotReader;
-import io.ashlar.dataplane.journal.BlockRuns;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.SnapshotMark;
@@ -17,7 +15,7 @@ import java.util.Optional;
  * Reads the blocks of one snapshot, including those that a clone inherits from its parent. Runs on
  * the shard's loop.
  */
-final class SnapshotBlocks implements BlockSource, AutoCloseable {
+final class SnapshotBlocks implements AutoCloseable {
 
     private final Shard shard;
     private final SnapshotReader own;
@@ -36,19 +34,9 @@ final class SnapshotBlocks implements BlockSource, AutoCloseable {
         return own.gone();
     }
 
-    @Override
-    public void read(long first, int count, Reply<Payload> reply) {
-        blocks.read(first, count, reply);
-    }
-
-    @Override
-    public void survey(long first, int count, Reply<byte[]> reply) {
-        blocks.survey(first, count, reply);
-    }
-
-    @Override
-    public void runs(long first, int count, Reply<BlockRuns> reply) {
-        blocks.runs(first, count, reply);
+    /** Returns the blocks. */
+    BlockSource source() {
+        return blocks;
     }
 
     /** Finds the runs in a byte range that changed since an earlier snapshot of the same volume. */
