@@ -2,6 +2,7 @@ package io.ashlar.dataplane.forward;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.forward.PendingRequests.Kind;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
@@ -98,7 +99,7 @@ public final class FailoverVolume implements AttachedVolume {
     /**
      * The timer that ends the attachment. It runs from the loss of a route until the next reply.
      */
-    private Optional<Future<?>> limit = Optional.empty();
+    private final Timeout limit = new Timeout();
 
     /** Present if the client is a path of a multipath host. */
     private @Nullable PathClaim claim;
@@ -349,7 +350,7 @@ public final class FailoverVolume implements AttachedVolume {
         }
         if (!answeredSinceLoss) {
             answeredSinceLoss = true;
-            cancelTimeout();
+            limit.cancel();
         }
     }
 
@@ -436,10 +437,8 @@ public final class FailoverVolume implements AttachedVolume {
         pending.renew();
         boolean noProgress = !answeredSinceLoss;
         answeredSinceLoss = false;
-        if (limit.isEmpty()) {
-            limit =
-                    Optional.of(
-                            loop.schedule(this::giveUp, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+        if (!limit.running()) {
+            limit.start(loop, TIMEOUT, this::giveUp);
         }
         if (claim != null) {
             claim.routeLost();
@@ -526,7 +525,7 @@ public final class FailoverVolume implements AttachedVolume {
 
     private void end() {
         over = true;
-        cancelTimeout();
+        limit.cancel();
         if (claim != null) {
             claim.end();
         }
@@ -539,11 +538,6 @@ public final class FailoverVolume implements AttachedVolume {
         if (claim != null) {
             claim.abandon();
         }
-    }
-
-    private void cancelTimeout() {
-        limit.ifPresent(timer -> timer.cancel(false));
-        limit = Optional.empty();
     }
 
     @Override

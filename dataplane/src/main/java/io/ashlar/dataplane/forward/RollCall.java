@@ -1,10 +1,9 @@
 package io.ashlar.dataplane.forward;
 
+import io.ashlar.dataplane.loop.Timeout;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks an unanswered roll call in one forwarding session. In a roll call, the lease holder asks
@@ -20,18 +19,17 @@ final class RollCall {
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private Optional<Runnable> counted = Optional.empty();
-    private Optional<Future<?>> limit = Optional.empty();
+    private final Timeout limit = new Timeout();
 
     /** Starts the timer. {@code late} runs unless {@link #over} is called in time. */
     void begin(EventLoop loop, Runnable then, Runnable late) {
         counted = Optional.of(then);
-        limit = Optional.of(loop.schedule(late, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+        limit.start(loop, TIMEOUT, late);
     }
 
     /** Completes the roll call, because the session has replied or ended. */
     void over() {
-        limit.ifPresent(timer -> timer.cancel(false));
-        limit = Optional.empty();
+        limit.cancel();
         Optional<Runnable> then = counted;
         counted = Optional.empty();
         then.ifPresent(Runnable::run);

@@ -6,7 +6,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.front.InputBuffer;
 import io.ashlar.dataplane.front.LoopChange;
 import io.ashlar.dataplane.front.ServerClosing;
-import io.ashlar.dataplane.front.Timeout;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.nbd.protocol.Access;
 import io.ashlar.dataplane.nbd.protocol.Handshake;
 import io.ashlar.dataplane.nbd.protocol.HandshakeEffect;

@@ -37,13 +37,7 @@ final class NbdMetrics {
         requests.done(kinds[request.type()], request.length(), nanos, volume);
     }
 
-    /** Counts an invalid request. */
-    void refused() {
-        requests.refused();
-    }
-
-    /** Counts a request that the volume failed. */
-    void failed(ClientMetrics volume) {
-        requests.failed(volume);
+    RequestMetrics requests() {
+        return requests;
     }
 }

@@ -344,7 +344,7 @@ final class Transmission implements BytePool.Holder {
     }
 
     private void refuse(RequestHeader request, Refusal why) {
-        metrics.refused();
+        metrics.requests().refused();
         send(replies.failure(request, why.error(), why.message()), cost);
     }
 
@@ -422,7 +422,7 @@ final class Transmission implements BytePool.Holder {
             return;
         }
         share.ended(dataBytes(exchange.request()), exchange.startNanos(), System.nanoTime());
-        metrics.failed(clients);
+        metrics.requests().failed(clients);
         send(replies.failure(exchange.request(), error, message), exchange.cost());
     }
 

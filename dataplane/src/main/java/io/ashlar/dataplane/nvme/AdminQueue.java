@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nvme;
 
-import io.ashlar.dataplane.front.Timeout;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AdminCommands;
 import io.ashlar.dataplane.nvme.protocol.Command;
 import java.time.Duration;

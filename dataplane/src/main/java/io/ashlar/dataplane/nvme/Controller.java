@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.nvme;
 
 import io.ashlar.common.id.PublicationNqn;
-import io.ashlar.dataplane.front.Timeout;
 import io.ashlar.dataplane.loop.Hangup;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AdminCommands;
 import io.ashlar.dataplane.nvme.protocol.AnaState;
 import io.ashlar.dataplane.nvme.protocol.Connect;

@@ -1,11 +1,12 @@
 package io.ashlar.dataplane.nvme;
 
-import io.ashlar.dataplane.front.Timeout;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AdminCommands;
 import io.ashlar.dataplane.nvme.protocol.AsyncEvents;
 import io.ashlar.dataplane.nvme.protocol.Connect;
 import io.ashlar.dataplane.nvme.protocol.DiscoveryLog;
 import io.ashlar.dataplane.nvme.protocol.Identify;
+import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -97,7 +98,7 @@ final class DiscoveryController implements AdminCommands.Subsystem {
                     update(current);
                     then.run();
                 };
-        context.directory().discover(hostNqn, LoopReplies.on(loop(), found, (_, _) -> then.run()));
+        context.directory().discover(hostNqn, Reply.of(found, (_, _) -> then.run()).on(loop()));
     }
 
     private void update(List<SubsystemDirectory.Port> found) {

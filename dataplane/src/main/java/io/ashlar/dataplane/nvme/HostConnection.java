@@ -4,7 +4,7 @@ import io.ashlar.common.psk.TlsRecords;
 import io.ashlar.dataplane.front.ConnectionMetrics;
 import io.ashlar.dataplane.front.InputBuffer;
 import io.ashlar.dataplane.front.ServerClosing;
-import io.ashlar.dataplane.front.Timeout;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.nvme.auth.HostProof;
 import io.ashlar.dataplane.nvme.auth.HostSecrets;
 import io.ashlar.dataplane.nvme.auth.TargetHandshake;

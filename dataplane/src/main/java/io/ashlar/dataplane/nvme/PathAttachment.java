@@ -2,7 +2,7 @@ package io.ashlar.dataplane.nvme;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.PublicationNqn;
-import io.ashlar.dataplane.front.Timeout;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.nvme.protocol.AnaState;
 import io.ashlar.dataplane.nvme.protocol.Connect;
 import io.ashlar.dataplane.volume.AttachedVolume;
@@ -120,11 +120,8 @@ final class PathAttachment {
     }
 
     private void attach() {
-        context.directory()
-                .attach(
-                        subsystem,
-                        connect.hostNqn(),
-                        LoopReplies.on(loop, this::attached, this::notAttached));
+        Reply<SubsystemDirectory.Namespace> reply = Reply.of(this::attached, this::notAttached);
+        context.directory().attach(subsystem, connect.hostNqn(), reply.on(loop));
     }
 
     private void attached(SubsystemDirectory.Namespace namespace) {

@@ -4,7 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.PublicationNqn;
 import io.ashlar.common.psk.TlsIdentity;
 import io.ashlar.dataplane.front.LoopChange;
-import io.ashlar.dataplane.front.Timeout;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.nvme.auth.HostProof;
 import io.ashlar.dataplane.nvme.auth.TargetHandshake;
 import io.ashlar.dataplane.nvme.auth.TlsPolicy;
@@ -359,6 +359,6 @@ final class QueueSetup implements HostConnection.Phase {
     }
 
     private <T> Reply<T> onLoop(Consumer<T> done, BiConsumer<ErrorCode, String> failed) {
-        return LoopReplies.on(channel.eventLoop(), done, failed);
+        return Reply.of(done, failed).on(channel.eventLoop());
     }
 }

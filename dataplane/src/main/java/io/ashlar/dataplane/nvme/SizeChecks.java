@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nvme;
 
-import io.ashlar.dataplane.front.Timeout;
+import io.ashlar.dataplane.loop.Timeout;
 import io.ashlar.dataplane.nvme.protocol.Status;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;

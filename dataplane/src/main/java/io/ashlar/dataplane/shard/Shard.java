@@ -175,16 +175,11 @@ public final class Shard implements AutoCloseable {
 
     /** Gives a snapshot of a view all its points. The reply arrives on this shard's loop. */
     public void complete(SnapshotRow snapshot, Reply<SnapshotRow> reply) {
-        if (!snapshot.isAbridged()) {
+        if (snapshot.isAbridged()) {
+            control.complete(snapshot, reply.on(this::execute));
+        } else {
             reply.done(snapshot);
-            return;
         }
-        control()
-                .complete(
-                        snapshot,
-                        Reply.of(
-                                row -> execute(() -> reply.done(row)),
-                                (code, message) -> execute(() -> reply.failed(code, message))));
     }
 
     /** Hands a volume to another server, if it is still coordinated here under this epoch. */

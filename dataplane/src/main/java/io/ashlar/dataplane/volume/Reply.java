@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.error.ErrorCode;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -45,5 +46,12 @@ public interface Reply<T> {
                 whole.failed(code, message);
             }
         };
+    }
+
+    /** Returns a reply that may be called on any thread, and calls this one on a loop. */
+    default Reply<T> on(Executor loop) {
+        return of(
+                result -> loop.execute(() -> done(result)),
+                (code, message) -> loop.execute(() -> failed(code, message)));
     }
 }

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.front;
+package io.ashlar.dataplane.loop;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
