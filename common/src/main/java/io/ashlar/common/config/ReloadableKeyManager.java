@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A TLS key manager that presents the most recently loaded certificate. It also keeps the previous
  * certificate, because a handshake that began before the reload still asks for it by its alias.
  */
-final class ReloadableKeyManager extends X509ExtendedKeyManager {
+class ReloadableKeyManager extends X509ExtendedKeyManager {
 
     private static final char[] NO_PASSWORD = {};
 
@@ -25,7 +25,10 @@ final class ReloadableKeyManager extends X509ExtendedKeyManager {
     private volatile Keys keys;
 
     ReloadableKeyManager(OwnCertificate certificate) {
-        X509ExtendedKeyManager first = manager(certificate, 0);
+        this(manager(certificate, 0));
+    }
+
+    ReloadableKeyManager(X509ExtendedKeyManager first) {
         keys = new Keys(0, first, first);
     }
 
