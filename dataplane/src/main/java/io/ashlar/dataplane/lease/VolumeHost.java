@@ -202,11 +202,7 @@ public final class VolumeHost {
         if (epoch.isPresent()) {
             // This call means that the metadata shows no coordinator. So the local one may have
             // lost its lease without being fenced (H32).
-            context.control()
-                    .read(
-                            id,
-                            context.onLoop(
-                                    rows -> rows.flatMap(view -> view).ifPresent(this::behind)));
+            context.read(id, view -> view.ifPresent(this::behind));
         } else if (!acquiring && maintenanceBackoff.over(context.now())) {
             maintenanceOnly = true;
             acquire();

@@ -169,7 +169,8 @@ public final class StorageServer implements AutoCloseable {
                         new OpenDevices(
                                 config.devices(),
                                 new DeviceOpener(cluster, config.logOptions(), locationBytes),
-                                new KnownDevices(config.directory())));
+                                new KnownDevices(config.directory()),
+                                OpenDevices.OPEN_TIMEOUT));
         Endpoint endpoint =
                 new Endpoint(
                         new Identity(cluster, config.server(), nonce),

@@ -129,10 +129,10 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
     }
 
     private Answer acquired(VolumeId volume) {
+        Command acquire = new Command.AcquireLease(volume, self, false);
         Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
         while (true) {
-            Answer answer =
-                    announce().orElseGet(() -> once(new Command.AcquireLease(volume, self, false)));
+            Answer answer = announce().orElseGet(() -> once(() -> client.submit(acquire)));
             // The lease may be granted despite a timeout, which would block other servers. So retry
             // until the outcome is known.
             boolean unknown =
@@ -155,7 +155,7 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
         if (announced) {
             return Optional.empty();
         }
-        Answer answer = once(new Command.RecordIdleExtents(self, List.of()));
+        Answer answer = once(() -> client.submit(new Command.RecordIdleExtents(self, List.of())));
         if (answer instanceof Answer.Rejected rejected
                 && rejected.code() != ErrorCode.WRONG_VERSION) {
             return Optional.of(answer);
@@ -170,20 +170,12 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
     }
 
     private Optional<Optional<VolumeView>> viewOf(VolumeId volume) {
-        try {
-            return switch (client.ask(new Query.ReadVolume(volume))) {
-                case Answer.Volume shown -> Optional.of(Optional.of(shown.view()));
-                case Answer.Rejected rejected when rejected.code() == ErrorCode.NOT_FOUND ->
-                        Optional.of(Optional.empty());
-                default -> Optional.empty();
-            };
-        } catch (StorageException e) {
-            LOG.debug("cannot read the state of volume {}: {}", volume, e.getMessage());
-            return Optional.empty();
-        } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("a request to the metadata group failed unexpectedly", e);
-            return Optional.empty();
-        }
+        return switch (once(() -> client.ask(new Query.ReadVolume(volume)))) {
+            case Answer.Volume shown -> Optional.of(Optional.of(shown.view()));
+            case Answer.Rejected rejected when rejected.code() == ErrorCode.NOT_FOUND ->
+                    Optional.of(Optional.empty());
+            default -> Optional.empty();
+        };
     }
 
     @Override
@@ -204,9 +196,10 @@ public final class MetadataControl implements ControlPlane, AutoCloseable {
         });
     }
 
-    private Answer once(Command command) {
+    /** Sends a request once, and turns any failure into a rejection. */
+    private static Answer once(Supplier<Answer> request) {
         try {
-            return client.submit(command);
+            return request.get();
         } catch (StorageException e) {
             return new Answer.Rejected(e.code(), String.valueOf(e.getMessage()));
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -51,20 +51,14 @@ public final class PathReports {
      * @param now a monotonic time in nanoseconds
      */
     public void poll(long now) {
-        if (unsent.size() == 0) {
-            queueChanges(now);
-        }
-        if (!send()) {
-            queueChanges(now);
-            boolean _ = send();
-        }
-    }
-
-    private boolean isIdleOver(long now) {
-        return now - queuedAt >= IDLE_INTERVAL.toNanos();
+        unsent.report(() -> queueChanges(now));
     }
 
     private void queueChanges(long now) {
+        boolean initial = unsent.atStart();
+        if (initial) {
+            reported = Map.of();
+        }
         Map<HostSubsystem, NvmeConnection> all = new HashMap<>();
         controllers.get().stream()
                 .map(PathReports::connection)
@@ -76,10 +70,9 @@ public final class PathReports {
         List<HostSubsystem> closed =
                 reported.keySet().stream().filter(key -> !all.containsKey(key)).toList();
         int total = changed.size() + closed.size();
-        if (!unsent.atStart() && total == 0 && !isIdleOver(now)) {
+        if (!initial && total == 0 && now - queuedAt < IDLE_INTERVAL.toNanos()) {
             return;
         }
-        boolean initial = unsent.atStart();
         for (int from = 0; from == 0 || from < total; from += MAX_ENTRIES) {
             List<NvmeConnection> changedPart = part(changed, from);
             List<HostSubsystem> closedPart = part(closed, from - changed.size());
@@ -113,14 +106,5 @@ public final class PathReports {
     private static <T> List<T> part(List<T> all, int from) {
         return all.subList(
                 Math.clamp(from, 0, all.size()), Math.clamp(from + MAX_ENTRIES, 0, all.size()));
-    }
-
-    /** Sends the queued reports. Returns false if the leader needs all connections again. */
-    private boolean send() {
-        boolean sent = unsent.send();
-        if (!sent) {
-            reported = Map.of();
-        }
-        return sent;
     }
 }

@@ -29,14 +29,28 @@ final class ReportQueue {
         return number == 0;
     }
 
-    /** Returns the number of reports that the leader has not confirmed. */
-    int size() {
-        return unsent.size();
-    }
-
     /** Queues the report that the function builds from its number. */
     void add(LongFunction<Query> report) {
         unsent.add(report.apply(number++));
+    }
+
+    /**
+     * Sends the reports that {@code queueChanges} adds, once the earlier ones are confirmed. If the
+     * leader lacks one of those, it starts again with report 0.
+     */
+    void report(Runnable queueChanges) {
+        if (unsent.isEmpty()) {
+            queueChanges.run();
+        }
+        if (!send()) {
+            queueChanges.run();
+            boolean _ = send();
+        }
+    }
+
+    /** Returns the number of reports that the leader has not confirmed. */
+    int size() {
+        return unsent.size();
     }
 
     /**
@@ -45,7 +59,7 @@ final class ReportQueue {
      *
      * @throws StorageException if a report fails; it stays in the queue
      */
-    boolean send() {
+    private boolean send() {
         for (; !unsent.isEmpty(); unsent.remove()) {
             if (client.ask(unsent.element())
                     instanceof Answer.Rejected(ErrorCode code, String message)) {

@@ -89,16 +89,10 @@ public final class SizeReports {
      */
     public void poll(long now) {
         pollDevices();
-        if (unsent.size() == 0) {
-            queueChanges(now);
-        }
         boolean counting =
                 latest.values().stream().flatMap(List::stream).anyMatch(space -> !space.counted());
         pause = counting ? COUNTING_INTERVAL : INTERVAL;
-        if (!send()) {
-            queueChanges(now);
-            boolean _ = send();
-        }
+        unsent.report(() -> queueChanges(now));
     }
 
     private void pollDevices() {
@@ -128,7 +122,10 @@ public final class SizeReports {
     }
 
     private void queueChanges(long now) {
-        if (!unsent.atStart() && now - changedAt < holdNanos) {
+        if (unsent.atStart()) {
+            reported = Map.of();
+            listed = List.of();
+        } else if (now - changedAt < holdNanos) {
             queueIfIdle(now);
             return;
         }
@@ -177,15 +174,5 @@ public final class SizeReports {
     private void queue(List<MirrorSpace> changed, List<DeviceId> complete) {
         unsent.add(number ->
                 new Query.ReportSizes(self.server(), self.nonce(), number, changed, complete));
-    }
-
-    /** Sends the queued reports. Returns false if the leader needs all sizes again. */
-    private boolean send() {
-        boolean sent = unsent.send();
-        if (!sent) {
-            reported = Map.of();
-            listed = List.of();
-        }
-        return sent;
     }
 }

@@ -44,7 +44,7 @@ public final class OpenDevices implements AutoCloseable {
      * How long start-up waits for a device to open. It is generous, because replaying a log after a
      * power failure takes seconds.
      */
-    private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
+    public static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
     private final DeviceOpener opener;
     private final KnownDevices known;
@@ -62,15 +62,9 @@ public final class OpenDevices implements AutoCloseable {
      * then shows it as failed, and its mirrors are rebuilt elsewhere. A missing device is skipped
      * until it appears.
      *
+     * @param openTimeout the time after which start-up continues without a device that has not
+     *     opened
      * @throws StorageException as described for {@link LogStore#open}
-     */
-    public OpenDevices(List<DeviceConfig> devices, DeviceOpener opener, KnownDevices known) {
-        this(devices, opener, known, OPEN_TIMEOUT);
-    }
-
-    /**
-     * Like the other constructor, but takes the time after which start-up continues without a
-     * device that has not opened.
      */
     public OpenDevices(
             List<DeviceConfig> devices,

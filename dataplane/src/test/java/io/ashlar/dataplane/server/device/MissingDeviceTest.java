@@ -65,7 +65,8 @@ class MissingDeviceTest {
         return new OpenDevices(
                 List.of(new DeviceConfig(device, () -> free, Optional.empty())),
                 new DeviceOpener(CLUSTER, LogOptions.DEFAULT.withMapBytes(1 << 20), 0),
-                new KnownDevices(directory));
+                new KnownDevices(directory),
+                OpenDevices.OPEN_TIMEOUT);
     }
 
     private void unmount() throws IOException {
