@@ -61,7 +61,7 @@ public final class FailoverVolume implements AttachedVolume {
     private final EventLoop loop;
     private final Guide guide;
     private final UnflushedWrites unflushedWrites;
-    private final PendingRequests pending = new PendingRequests(new Replies());
+    private final PendingRequests pending = new PendingRequests(this);
 
     /** The volume's count of losses when the client attached. */
     private final long initialLosses;
@@ -344,7 +344,12 @@ public final class FailoverVolume implements AttachedVolume {
         }
     }
 
-    private void answered(boolean unflushed) {
+    /**
+     * Called when a request is answered.
+     *
+     * @param unflushed whether it was a successful change that may not be durable
+     */
+    void answered(boolean unflushed) {
         if (unflushed) {
             unflushedWrites.acknowledge();
         }
@@ -354,27 +359,23 @@ public final class FailoverVolume implements AttachedVolume {
         }
     }
 
-    private final class Replies implements PendingRequests.Listener {
-
-        @Override
-        public void answered(boolean unflushed) {
-            FailoverVolume.this.answered(unflushed);
-        }
-
-        @Override
-        public boolean refused() {
-            answered(false);
-            if (leaving) {
-                giveUp();
-            } else if (!over) {
-                onWritesWait.run();
-                if (!polling) {
-                    polling = true;
-                    pollLater(route);
-                }
+    /**
+     * Called when a request is refused because the volume has too few copies.
+     *
+     * @return whether the request is kept for a resend; otherwise it fails
+     */
+    boolean refused() {
+        answered(false);
+        if (leaving) {
+            giveUp();
+        } else if (!over) {
+            onWritesWait.run();
+            if (!polling) {
+                polling = true;
+                pollLater(route);
             }
-            return !over;
         }
+        return !over;
     }
 
     private void pollLater(Route on) {

@@ -32,32 +32,15 @@ final class PendingRequests {
         }
     }
 
-    /** Notified of each reply before the client is. */
-    interface Listener {
-
-        /**
-         * Called when a request is answered.
-         *
-         * @param unflushed whether it was a successful change that may not be durable
-         */
-        void answered(boolean unflushed);
-
-        /**
-         * Called when a request is refused because the volume has too few copies.
-         *
-         * @return whether the request is kept for a resend; otherwise it fails
-         */
-        boolean refused();
-    }
-
     static final String DETACHED = "the volume is no longer attached";
 
-    private final Listener listener;
+    private final FailoverVolume owner;
     private @Nullable Request<?> oldest;
     private @Nullable Request<?> newest;
 
-    PendingRequests(Listener listener) {
-        this.listener = listener;
+    /** The owner is told of each reply before the client is. */
+    PendingRequests(FailoverVolume owner) {
+        this.owner = owner;
     }
 
     /** Adds a request that is to be answered once. */
@@ -180,21 +163,21 @@ final class PendingRequests {
             if (!over) {
                 over = true;
                 remove(this);
-                listener.answered(kind == Kind.CHANGE);
+                owner.answered(kind == Kind.CHANGE);
                 client.done(result);
             }
         }
 
         @Override
         public void failed(ErrorCode code, String message) {
-            if (!over && code == ErrorCode.READ_ONLY && listener.refused()) {
+            if (!over && code == ErrorCode.READ_ONLY && owner.refused()) {
                 refused = true;
                 return;
             }
             if (!over) {
                 over = true;
                 remove(this);
-                listener.answered(false);
+                owner.answered(false);
                 client.failed(code, message);
             }
         }

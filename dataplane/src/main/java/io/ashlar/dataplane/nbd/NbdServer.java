@@ -5,6 +5,8 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.front.ClientResources;
+import io.ashlar.dataplane.front.ConnectionMetrics;
+import io.ashlar.dataplane.front.HandshakeGate;
 import io.ashlar.dataplane.front.Listeners;
 import io.ashlar.dataplane.front.VolumeLoads;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Serves volumes to NBD clients on TCP addresses and unix sockets. {@link #start} and {@link
@@ -65,8 +68,20 @@ public final class NbdServer implements AutoCloseable {
             NbdLimits limits,
             Metrics metrics,
             ClientResources resources) {
-        this.service = ServerContext.of(directory, rules, tls, limits, metrics, resources);
-        this.sockets = new Listeners(loops, limits.connections(), service.connections());
+        ConnectionMetrics connections = ConnectionMetrics.of(metrics.registry(), "nbd");
+        this.service =
+                new ServerContext(
+                        directory,
+                        rules,
+                        tls,
+                        limits,
+                        new NbdMetrics(metrics),
+                        connections,
+                        new HandshakeGate(limits.handshakes(), connections),
+                        resources,
+                        new ConcurrentHashMap<>(),
+                        new ConcurrentHashMap<>());
+        this.sockets = new Listeners(loops, limits.connections(), connections);
         rules.onChange(() -> sockets.broadcast(DisconnectRequest.FORBIDDEN));
     }
 

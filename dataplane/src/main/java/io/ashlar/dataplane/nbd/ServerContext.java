@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.nbd;
 
-import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.front.ClientResources;
 import io.ashlar.dataplane.front.ConnectionMetrics;
 import io.ashlar.dataplane.front.HandshakeGate;
@@ -11,7 +10,6 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The state that all connections of an NBD server share. Thread-safe. */
 record ServerContext(
@@ -25,27 +23,6 @@ record ServerContext(
         ClientResources resources,
         Map<EventLoop, Wakefulness> watched,
         Map<Channel, NbdServer.Attachment> attachments) {
-
-    static ServerContext of(
-            VolumeDirectory directory,
-            AccessRules rules,
-            Optional<SslContext> tls,
-            NbdLimits limits,
-            Metrics metrics,
-            ClientResources resources) {
-        ConnectionMetrics connections = ConnectionMetrics.of(metrics.registry(), "nbd");
-        return new ServerContext(
-                directory,
-                rules,
-                tls,
-                limits,
-                new NbdMetrics(metrics),
-                connections,
-                new HandshakeGate(limits.handshakes(), connections),
-                resources,
-                new ConcurrentHashMap<>(),
-                new ConcurrentHashMap<>());
-    }
 
     /** Returns the object that detects when an event loop was paused. Use it on that loop only. */
     Wakefulness wakefulness(EventLoop loop) {

@@ -232,20 +232,20 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     }
 
     private void greeted(Hello theirs) {
-        int version = theirs.agree(endpoint.self());
+        theirs.check(endpoint.self());
         called.ifPresent(peer -> checkIdentity(theirs, peer.server()));
         EventLoop loop = called.isPresent() ? channel.eventLoop() : home.apply(theirs.shard());
         if (loop.inEventLoop()) {
-            welcome(theirs, version);
+            welcome(theirs);
         } else {
-            moveTo(loop, theirs, version);
+            moveTo(loop, theirs);
         }
     }
 
     /**
      * Moves the channel to the loop that handles its messages, to avoid a thread handoff for each.
      */
-    private void moveTo(EventLoop loop, Hello theirs, int version) {
+    private void moveTo(EventLoop loop, Hello theirs) {
         moving = true;
         channel.config().setAutoRead(false);
         channel.deregister()
@@ -256,22 +256,21 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
                                     if (!moved.isSuccess()) {
                                         close("the link's loop is closed");
                                     } else if (open) {
-                                        welcome(theirs, version);
+                                        welcome(theirs);
                                         channel.config().setAutoRead(true);
                                     }
                                 }));
     }
 
-    private void welcome(Hello theirs, int version) {
+    private void welcome(Hello theirs) {
         if (called.isEmpty()) {
             sendHello(
                     FrameType.WELCOME,
-                    Hello.of(endpoint.self(), theirs.from().server(), theirs.shard())
-                            .agreed(version));
+                    Hello.of(endpoint.self(), theirs.from().server(), theirs.shard()));
             mayBeRefused = true;
         }
-        reader.expect(version);
-        writer.use(version);
+        reader.expect(WireCodec.VERSION);
+        writer.use(WireCodec.VERSION);
         OpenLink<S> up = new OpenLink<>(this, channel, theirs);
         link = Optional.of(up);
         heartbeat.start(channel.eventLoop());

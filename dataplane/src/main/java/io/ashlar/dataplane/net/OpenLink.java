@@ -25,11 +25,6 @@ final class OpenLink<S> implements PeerLink<S> {
     }
 
     @Override
-    public int shard() {
-        return theirs.shard();
-    }
-
-    @Override
     public EventLoop loop() {
         return channel.eventLoop();
     }

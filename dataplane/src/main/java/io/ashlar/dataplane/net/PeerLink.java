@@ -16,9 +16,6 @@ public interface PeerLink<S> {
     /** Returns the identity of the remote server. */
     Identity peer();
 
-    /** Returns the shard that the connecting side named in its hello. */
-    int shard();
-
     /** Returns the loop on which the link's events are delivered. */
     EventLoop loop();
 

@@ -47,11 +47,6 @@ final class Pair {
         }
 
         @Override
-        public int shard() {
-            return 0;
-        }
-
-        @Override
         public EventLoop loop() {
             return loop;
         }

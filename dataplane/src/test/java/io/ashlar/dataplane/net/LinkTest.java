@@ -41,7 +41,6 @@ class LinkTest {
         PeerLink<FromPeer> far = rig.far.awaitUp().link();
         assertEquals(new Identity(Rig.CLUSTER, Rig.FAR, 77), near.peer());
         assertEquals(new Identity(Rig.CLUSTER, Rig.NEAR, 66), far.peer());
-        assertEquals(List.of(3, 3), List.of(near.shard(), far.shard()));
     }
 
     @Test

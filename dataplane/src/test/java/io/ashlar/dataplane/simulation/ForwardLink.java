@@ -74,11 +74,6 @@ final class ForwardLink implements PeerLink<FromPeer> {
     }
 
     @Override
-    public int shard() {
-        return 0;
-    }
-
-    @Override
     public EventLoop loop() {
         return holder.loop();
     }

@@ -37,11 +37,6 @@ public record Hello(
         return new Hello(self, to, WireCodec.VERSION, WireCodec.VERSION, ROLE_PEER, shard);
     }
 
-    /** Returns a copy that names only the negotiated version. */
-    public Hello agreed(int version) {
-        return new Hello(from, to, version, version, role, shard);
-    }
-
     public void encode(FrameType type, FrameWriter out) {
         out.begin(type, 0, 0, 0, 0);
         LabelCodec.putUuid(out, from.cluster().value());
@@ -64,13 +59,13 @@ public record Hello(
     }
 
     /**
-     * Validates a received hello, and returns the highest version that both sides support.
+     * Validates a received hello, which must include {@link WireCodec#VERSION}.
      *
      * @param self the server that received it
      * @throws StorageException {@code WRONG_CLUSTER}, {@code NOT_FOUND} if it is meant for another
      *     server, {@code WRONG_VERSION} or {@code INVALID}; the message is sent to the other side
      */
-    public int agree(Identity self) {
+    public void check(Identity self) {
         if (!from.cluster().equals(self.cluster())) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
@@ -98,6 +93,5 @@ public record Hello(
                     "%s speaks version %s, not %s to %s"
                             .formatted(self.server(), WireCodec.VERSION, minVersion, maxVersion));
         }
-        return WireCodec.VERSION;
     }
 }
