@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 
@@ -55,7 +56,16 @@ public final class TestValues {
 
     /** Returns the label of the only extent of a volume "v" of 1 MiB. */
     public static MirrorLabel label(VolumeId volume, long extent) {
-        return new MirrorLabel(CLUSTER, volume, "v", 1 << 20, new ExtentId(extent), 0, 256);
+        return new MirrorLabel(
+                CLUSTER,
+                volume,
+                "v",
+                1 << 20,
+                new ExtentId(extent),
+                0,
+                256,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Writes a file with the master key "a", and opens it. */

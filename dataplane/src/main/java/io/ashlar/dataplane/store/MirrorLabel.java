@@ -33,48 +33,6 @@ public record MirrorLabel(
         Optional<WrappedKey> key,
         Optional<Lineage> lineage) {
 
-    /** Creates a label with an unknown lineage. */
-    public MirrorLabel(
-            ClusterId cluster,
-            VolumeId volume,
-            String volumeName,
-            long volumeBytes,
-            ExtentId extent,
-            int extentIndex,
-            long extentBlocks,
-            Optional<WrappedKey> key) {
-        this(
-                cluster,
-                volume,
-                volumeName,
-                volumeBytes,
-                extent,
-                extentIndex,
-                extentBlocks,
-                key,
-                Optional.empty());
-    }
-
-    /** Creates a label for an unencrypted volume. */
-    public MirrorLabel(
-            ClusterId cluster,
-            VolumeId volume,
-            String volumeName,
-            long volumeBytes,
-            ExtentId extent,
-            int extentIndex,
-            long extentBlocks) {
-        this(
-                cluster,
-                volume,
-                volumeName,
-                volumeBytes,
-                extent,
-                extentIndex,
-                extentBlocks,
-                Optional.empty());
-    }
-
     /** Returns a copy with another key. */
     public MirrorLabel with(Optional<WrappedKey> other) {
         return new MirrorLabel(

@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -98,7 +99,16 @@ final class TooFewCopiesTest {
 
         ExtentState state =
                 new ExtentState(
-                        new MirrorLabel(TestValues.CLUSTER, volume, "v", 1 << 20, extent, 0, 256),
+                        new MirrorLabel(
+                                TestValues.CLUSTER,
+                                volume,
+                                "v",
+                                1 << 20,
+                                extent,
+                                0,
+                                256,
+                                Optional.empty(),
+                                Optional.empty()),
                         1,
                         ExtentRow.born(extent, volume, 0, List.of(A, B)),
                         sessions,

@@ -12,6 +12,7 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ModelMirrorTest {
@@ -29,7 +30,9 @@ final class ModelMirrorTest {
                         1 << 20,
                         new ExtentId(1),
                         0,
-                        Blocks.PER_PAGE);
+                        Blocks.PER_PAGE,
+                        Optional.empty(),
+                        Optional.empty());
         ModelMirror mirror = new ModelMirror(new MirrorId(1), label, false);
         mirror.rot(1, true);
         mirror.rot(1, false);

@@ -57,7 +57,15 @@ final class LabelCodec {
                                         takeUuid(body), MasterId.parse(body.text()), body.text()))
                         : Optional.empty();
         return new MirrorLabel(
-                cluster, volume, name, volumeBytes, extent, extentIndex, extentBlocks, key);
+                cluster,
+                volume,
+                name,
+                volumeBytes,
+                extent,
+                extentIndex,
+                extentBlocks,
+                key,
+                Optional.empty());
     }
 
     static void put(FrameWriter out, Lineage lineage) {

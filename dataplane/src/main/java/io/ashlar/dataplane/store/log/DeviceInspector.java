@@ -44,7 +44,7 @@ import java.util.stream.IntStream;
 public final class DeviceInspector implements AutoCloseable {
 
     private static final LogOptions OPTIONS =
-            new LogOptions(1 << 20, 1 << 20, Long.MAX_VALUE, 0, 1 << 14, 1);
+            new LogOptions(1 << 20, 1 << 20, Long.MAX_VALUE, 0, 1 << 14, 1, true);
 
     private final Recovery.Found found;
     private final Device device;

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.value.Copy;
 
 /**
  * The limits and settings of an open device.
@@ -28,42 +29,17 @@ public record LogOptions(
 
     /** The defaults for a storage server. */
     public static final LogOptions DEFAULT =
-            new LogOptions(4 << 20, 32L << 20, 512L << 20, 1 << 20, 1 << 14, 16);
-
-    /** Creates options with direct writes enabled. */
-    public LogOptions(
-            int batchBytes,
-            long dirtyBytes,
-            long checkpointBytes,
-            int aheadBytes,
-            int mapPages,
-            int readThreads) {
-        this(batchBytes, dirtyBytes, checkpointBytes, aheadBytes, mapPages, readThreads, true);
-    }
+            new LogOptions(4 << 20, 32L << 20, 512L << 20, 1 << 20, 1 << 14, 16, true);
 
     /** Returns a copy with direct writes enabled or disabled. */
     public LogOptions withDirectWrites(boolean enabled) {
-        return new LogOptions(
-                batchBytes,
-                dirtyBytes,
-                checkpointBytes,
-                aheadBytes,
-                mapPages,
-                readThreads,
-                enabled);
+        return Copy.of(LogOptions.class, this).with(LogOptions::directWrites, enabled).build();
     }
 
     /** Returns a copy with this much memory for block maps, but at least 1 MiB. */
     public LogOptions withMapBytes(long bytes) {
         int pages = Math.clamp(bytes >>> Blocks.SHIFT, 256, Integer.MAX_VALUE);
-        return new LogOptions(
-                batchBytes,
-                dirtyBytes,
-                checkpointBytes,
-                aheadBytes,
-                pages,
-                readThreads,
-                directWrites);
+        return Copy.of(LogOptions.class, this).with(LogOptions::mapPages, pages).build();
     }
 
     /** Checks the bounds. */

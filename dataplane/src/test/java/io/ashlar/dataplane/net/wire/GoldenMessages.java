@@ -405,7 +405,15 @@ final class GoldenMessages {
 
     private static MirrorLabel label() {
         return new MirrorLabel(
-                CLUSTER, new VolumeId(68), "größe", 0x4_0000_0000L, new ExtentId(69), 70, 71);
+                CLUSTER,
+                new VolumeId(68),
+                "größe",
+                0x4_0000_0000L,
+                new ExtentId(69),
+                70,
+                71,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static Roster roster() {

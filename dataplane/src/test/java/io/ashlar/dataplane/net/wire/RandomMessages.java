@@ -255,7 +255,9 @@ public final class RandomMessages {
                         number(),
                         new ExtentId(positive()),
                         random.nextInt(),
-                        number())
+                        number(),
+                        Optional.empty(),
+                        Optional.empty())
                 .with(random.nextBoolean() ? Optional.of(key()) : Optional.empty());
     }
 

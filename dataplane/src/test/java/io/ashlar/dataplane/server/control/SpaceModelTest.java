@@ -286,7 +286,9 @@ class SpaceModelTest {
                                     row.sizeBytes(),
                                     extent.id(),
                                     extent.index(),
-                                    EXTENT_BLOCKS)));
+                                    EXTENT_BLOCKS,
+                                    Optional.empty(),
+                                    Optional.empty())));
         }
         named.add(
                 new Image(

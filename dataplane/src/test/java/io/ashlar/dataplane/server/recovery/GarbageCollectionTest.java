@@ -139,7 +139,16 @@ final class GarbageCollectionTest {
 
     private static HostedMirror mirror(long id, VolumeId volume, Lineage lineage) {
         MirrorLabel label =
-                new MirrorLabel(TestValues.CLUSTER, volume, "v", 4096, new ExtentId(id), 0, 1);
+                new MirrorLabel(
+                        TestValues.CLUSTER,
+                        volume,
+                        "v",
+                        4096,
+                        new ExtentId(id),
+                        0,
+                        1,
+                        Optional.empty(),
+                        Optional.empty());
         return new HostedMirror(
                 new MirrorId(id),
                 DEVICE,

@@ -23,13 +23,14 @@ import java.util.Optional;
 /** A single-threaded device for tests. The test decides when a sync completes. */
 final class BenchDevice implements DeviceClient, IoTaskRunner {
 
-    static final LogOptions OPTIONS = new LogOptions(8 << 10, 48 << 10, 96 << 10, 0, 6, 1);
+    static final LogOptions OPTIONS = new LogOptions(8 << 10, 48 << 10, 96 << 10, 0, 6, 1, true);
 
     /** Options with zeroing ahead, and with so few map pages that writes wait for checkpoints. */
-    static final LogOptions AHEAD = new LogOptions(8 << 10, 48 << 10, 96 << 10, 16 << 10, 3, 1);
+    static final LogOptions AHEAD =
+            new LogOptions(8 << 10, 48 << 10, 96 << 10, 16 << 10, 3, 1, true);
 
     /** Options with large buffers, and with enough map pages that few are evicted. */
-    static final LogOptions LARGE = new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1);
+    static final LogOptions LARGE = new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1, true);
 
     /** Frees the off-heap memory of the tens of thousands of devices that tests abandon. */
     private static final Cleaner LEFT_BEHIND = Cleaner.create();

@@ -122,7 +122,7 @@ final class CacheMissTest {
                 Samples.open(
                         directory,
                         fault,
-                        new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, PAGES_IN_MEMORY, 4));
+                        new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, PAGES_IN_MEMORY, 4, true));
     }
 
     @AfterEach

@@ -29,7 +29,8 @@ class CleanerTest {
         Samples.format(disk, 32L << 20, SEGMENT);
         BenchDevice device =
                 BenchDevice.firstBoot(
-                        disk, new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, pagesInMemory, 1));
+                        disk,
+                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, pagesInMemory, 1, true));
         device.create(Samples.M1, 1, (long) PAGES * Blocks.PER_PAGE);
         return device;
     }

@@ -49,7 +49,8 @@ class CompressionTest {
     private static final int PAGE = Blocks.PER_PAGE;
     private static final int PAGES = 512;
     private static final int IDLE = 12;
-    private static final LogOptions OPTIONS = new LogOptions(MIB, 4 * MIB, 8 * MIB, 0, 1024, 1);
+    private static final LogOptions OPTIONS =
+            new LogOptions(MIB, 4 * MIB, 8 * MIB, 0, 1024, 1, true);
 
     private final int[] expected = new int[PAGES * PAGE];
     private ForgetfulDisk disk = new ForgetfulDisk();

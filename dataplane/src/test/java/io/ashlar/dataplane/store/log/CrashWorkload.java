@@ -42,7 +42,8 @@ final class CrashWorkload {
     private static final int FIRST_PAGE = 100;
     private static final int END_PAGE = 164;
 
-    private static final LogOptions LOCATED = new LogOptions(8 << 10, 48 << 10, 96 << 10, 0, 2, 1);
+    private static final LogOptions LOCATED =
+            new LogOptions(8 << 10, 48 << 10, 96 << 10, 0, 2, 1, true);
 
     /** The step at which a device with locations begins to convert. */
     private static final int CONVERSION_STEP = 60;

@@ -50,7 +50,7 @@ public enum Damage {
     MAP_INDEX;
 
     private static final LogOptions OPTIONS =
-            new LogOptions(1 << 20, 1 << 20, Long.MAX_VALUE, 0, 1 << 10, 1);
+            new LogOptions(1 << 20, 1 << 20, Long.MAX_VALUE, 0, 1 << 10, 1, true);
     private static final int IN_BODY = 40;
 
     private record Bit(String file, long at) {}

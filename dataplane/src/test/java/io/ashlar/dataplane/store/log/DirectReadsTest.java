@@ -67,7 +67,7 @@ final class DirectReadsTest {
         device =
                 BenchDevice.firstBoot(
                         new FaultyFiles(disk, new EmptyPageCache(_ -> reader)),
-                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1));
+                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1, true));
         device.create(M1, 1, 16 << 8);
         reads = device.fastPathReads(diskReads, (_, _, reply) -> reply.accept(REPEATED));
         write(10, payload(1, 2));

@@ -62,7 +62,8 @@ class DiskLatencyTest {
 
     private LogStore newStore(Path directory) throws IOException {
         Samples.format(directory, "32MiB");
-        return Samples.open(directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4));
+        return Samples.open(
+                directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4, true));
     }
 
     @Test

@@ -104,7 +104,7 @@ final class FastPathReadsTest {
         device =
                 BenchDevice.firstBoot(
                         new FaultyFiles(disk, fault),
-                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1));
+                        new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1, true));
         device.create(M1, 1, BLOCKS);
         quick = device.fastPathReads(diskReads, (id, request, reply) -> leftOver.add(request));
     }

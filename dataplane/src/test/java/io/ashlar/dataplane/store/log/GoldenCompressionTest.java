@@ -51,7 +51,7 @@ class GoldenCompressionTest {
                 new BenchDevice(
                                 disk,
                                 CrashCheck.environment("boot-1", 1),
-                                new LogOptions(1 << 20, 1 << 20, 120 << 10, 0, 16, 1))
+                                new LogOptions(1 << 20, 1 << 20, 120 << 10, 0, 16, 1, true))
                         .compressing();
         device.create(Samples.M1, 1, 600);
         for (int i = 0; i < 2; i++) {

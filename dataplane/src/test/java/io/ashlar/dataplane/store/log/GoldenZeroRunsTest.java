@@ -33,7 +33,8 @@ class GoldenZeroRunsTest {
         ForgetfulDisk disk = new ForgetfulDisk();
         Samples.format(disk, 4 << 20, 256 << 10);
         BenchDevice device =
-                BenchDevice.firstBoot(disk, new LogOptions(1 << 20, 1 << 20, 60 << 10, 0, 64, 1));
+                BenchDevice.firstBoot(
+                        disk, new LogOptions(1 << 20, 1 << 20, 60 << 10, 0, 64, 1, true));
         zero(device, 1, ZeroRule.SKIP_NONE, 0, false);
         zero(device, 2, ZeroRule.SKIP_ZEROED, RUN, false);
         device.change(M1, 3, new Change.Snapshot(new SnapshotId(1)));

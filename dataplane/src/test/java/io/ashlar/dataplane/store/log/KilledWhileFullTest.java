@@ -27,7 +27,7 @@ class KilledWhileFullTest {
     private static final int MOST = 16;
     private static final int LIVES = 40;
     private static final LogOptions OPTIONS =
-            new LogOptions(64 << 10, 256 << 10, SEGMENTS * SEGMENT / 8, 0, 64, 1);
+            new LogOptions(64 << 10, 256 << 10, SEGMENTS * SEGMENT / 8, 0, 64, 1, true);
 
     private final Random random = new Random(4);
     private ForgetfulDisk disk = new ForgetfulDisk();

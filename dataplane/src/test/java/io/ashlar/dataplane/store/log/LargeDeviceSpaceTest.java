@@ -49,7 +49,7 @@ class LargeDeviceSpaceTest {
                 open(
                         4096L * segment,
                         segment,
-                        new LogOptions(1 << 20, 8 << 20, segment, 0, 1 << 10, 1));
+                        new LogOptions(1 << 20, 8 << 20, segment, 0, 1 << 10, 1, true));
         long room = device.roomBytes();
         device.create(Samples.M1, 1, 1 << 16);
         int runs = 0;

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  */
 final class LocatedDevice implements DeviceClient, FaultyFiles.Fault {
 
-    static final LogOptions OPTIONS = new LogOptions(64 << 10, 1 << 20, 1 << 20, 0, 2, 1);
+    static final LogOptions OPTIONS = new LogOptions(64 << 10, 1 << 20, 1 << 20, 0, 2, 1, true);
 
     final BenchDevice bench;
     private final FastPathReads fastPath;

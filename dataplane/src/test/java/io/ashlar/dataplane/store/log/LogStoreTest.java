@@ -384,7 +384,9 @@ class LogStoreTest {
         Samples.format(large, "512MiB");
         store =
                 LogStore.open(
-                        large, CLUSTER, new LogOptions(4 << 20, 1 << 20, 128 << 20, 0, 256, 1));
+                        large,
+                        CLUSTER,
+                        new LogOptions(4 << 20, 1 << 20, 128 << 20, 0, 256, 1, true));
         client = new BlockingClient(store);
         client.create(M1, 5, BLOCKS);
         Change mebibyte = Samples.data(0, payload(1, 256));

@@ -25,7 +25,7 @@ class ManySnapshotsTest {
         Samples.formatAtFullSize(disk, CAPACITY, 1 << 20);
         BenchDevice device =
                 BenchDevice.firstBoot(
-                        disk, new LogOptions(1 << 20, 1 << 20, 1 << 20, 0, pagesInMemory, 1));
+                        disk, new LogOptions(1 << 20, 1 << 20, 1 << 20, 0, pagesInMemory, 1, true));
         device.create(M1, 1, pages * Blocks.PER_PAGE);
         return device;
     }

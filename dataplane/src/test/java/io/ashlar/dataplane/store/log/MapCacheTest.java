@@ -29,7 +29,7 @@ class MapCacheTest {
     private static final int CACHE_PAGES = 32;
     private static final int MAP_PAGES = 200;
     private static final LogOptions OPTIONS =
-            new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, CACHE_PAGES, 1);
+            new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, CACHE_PAGES, 1, true);
 
     private static long block(int page) {
         return (long) page * Blocks.PER_PAGE;

@@ -25,7 +25,8 @@ final class MapIndexTest {
     /** Enough pages for three index parts. */
     private static final int PAGES = 300;
 
-    private static final LogOptions OPTIONS = new LogOptions(1 << 20, 8 << 20, 4 << 20, 0, 16, 1);
+    private static final LogOptions OPTIONS =
+            new LogOptions(1 << 20, 8 << 20, 4 << 20, 0, 16, 1, true);
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
     private BenchDevice device;

@@ -31,7 +31,8 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
 
     private static final int SEGMENT = 2 << 20;
     private static final int BLOCKS = 4096;
-    private static final LogOptions OPTIONS = new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 64, 1);
+    private static final LogOptions OPTIONS =
+            new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 64, 1, true);
 
     private record Queued(DeviceFile file, ByteBuffer bytes, long at) {}
 

@@ -93,7 +93,9 @@ final class ReadOrderTest {
     @BeforeEach
     void open() throws IOException {
         Samples.format(directory, "32MiB");
-        store = Samples.open(directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4));
+        store =
+                Samples.open(
+                        directory, fault, new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4, true));
         client = new BlockingClient(store);
         client.create(M1, 1, BLOCKS);
         client.create(M2, 2, BLOCKS);

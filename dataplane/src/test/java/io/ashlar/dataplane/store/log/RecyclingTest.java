@@ -24,7 +24,7 @@ class RecyclingTest {
 
     /** As on a server, early checkpoints leave maps in every segment. */
     private static final LogOptions OPTIONS =
-            new LogOptions(1 << 20, SEGMENT / 2, 8L * SEGMENT, 0, 256, 1);
+            new LogOptions(1 << 20, SEGMENT / 2, 8L * SEGMENT, 0, 256, 1, true);
 
     @ParameterizedTest
     @ValueSource(ints = {27, 33})

@@ -70,7 +70,9 @@ public final class Samples {
                 blocks << Blocks.SHIFT,
                 new ExtentId(extent),
                 0,
-                blocks);
+                blocks,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns a label whose lineage selects this rule. */

@@ -31,7 +31,7 @@ class SnapshotCheckpointTest {
     private static final int PAGES = 300;
     private static final int STEPS = 900;
     private static final LogOptions OPTIONS =
-            new LogOptions(1 << 20, 1 << 20, 1 << 20, 0, 1 << 12, 1);
+            new LogOptions(1 << 20, 1 << 20, 1 << 20, 0, 1 << 12, 1, true);
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
     private final Random random = new Random(3);

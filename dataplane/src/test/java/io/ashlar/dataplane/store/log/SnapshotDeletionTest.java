@@ -57,7 +57,7 @@ class SnapshotDeletionTest {
         return new BenchDevice(
                 from,
                 CrashCheck.environment(boot, 5),
-                new LogOptions(32 << 10, 64 << 10, 128 << 10, 0, 16, 1));
+                new LogOptions(32 << 10, 64 << 10, 128 << 10, 0, 16, 1, true));
     }
 
     private void overwrite(int from, int to) {

@@ -51,7 +51,7 @@ class ZeroRangesTest {
     private static final long EXTENT = 64L * RECORD;
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
-    private LogOptions options = new LogOptions(1 << 20, 8 << 20, 1 << 20, 0, 1024, 1);
+    private LogOptions options = new LogOptions(1 << 20, 8 << 20, 1 << 20, 0, 1024, 1, true);
     private BenchDevice device;
     private long seq;
 
@@ -162,7 +162,7 @@ class ZeroRangesTest {
 
     @Test
     void copiedRunRemovesOldPagesOnceTheCheckpointHasStoredThem() throws IOException {
-        options = new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 600, 1);
+        options = new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 600, 1, true);
         reopen();
         label(ZeroRule.SKIP_ZEROED, EXTENT);
         writeEach(100, PAGE);
@@ -287,7 +287,7 @@ class ZeroRangesTest {
 
     @Test
     void indexPartsAreEvictedAndLoadedAgain() throws IOException {
-        options = new LogOptions(1 << 20, 8 << 20, 1 << 20, 0, 32, 1);
+        options = new LogOptions(1 << 20, 8 << 20, 1 << 20, 0, 32, 1, true);
         reopen();
         label(ZeroRule.SKIP_ZEROED_AND_UNWRITTEN, 4 * EXTENT);
         long part = (long) MapIndex.PAGES * PAGE;
@@ -302,7 +302,7 @@ class ZeroRangesTest {
 
     @Test
     void pruningEvictsNoPageThatClientsUse() throws IOException {
-        options = new LogOptions(1 << 20, 8 << 20, 1 << 20, 0, 32, 1);
+        options = new LogOptions(1 << 20, 8 << 20, 1 << 20, 0, 32, 1, true);
         reopen();
         label(ZeroRule.SKIP_ZEROED_AND_UNWRITTEN, EXTENT);
         writeEach(100, PAGE);
@@ -321,7 +321,7 @@ class ZeroRangesTest {
 
     @Test
     void pruningWaitsWhileTheCacheIsDirty() throws IOException {
-        options = new LogOptions(1 << 20, 8 << 20, 1 << 20, 0, 8, 1);
+        options = new LogOptions(1 << 20, 8 << 20, 1 << 20, 0, 8, 1, true);
         reopen();
         label(ZeroRule.SKIP_ZEROED_AND_UNWRITTEN, EXTENT);
         writeEach(100, PAGE / 2);

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +100,9 @@ class DeviceCliTest extends CommandRunner {
                 VOLUME_BYTES,
                 new ExtentId(20 + extent),
                 extent,
-                blocks);
+                blocks,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static void change(LogStore store, MirrorId mirror, int seq, Change change) {

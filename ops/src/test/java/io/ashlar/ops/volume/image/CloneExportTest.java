@@ -115,7 +115,9 @@ final class CloneExportTest {
                 (long) extents * BLOCKS * Blocks.SIZE,
                 new ExtentId(volume + 100L * index),
                 index,
-                BLOCKS);
+                BLOCKS,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static void mirror(

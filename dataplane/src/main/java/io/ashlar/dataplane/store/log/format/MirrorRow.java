@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.EpochStart;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The entry for one mirror in the {@code DeviceTable}, which a device stores outside its log.
@@ -66,7 +67,9 @@ public record MirrorRow(MirrorId id, MirrorLabel label, Standing standing, long 
                         from.getLong(),
                         new ExtentId(from.getLong()),
                         from.getInt(),
-                        from.getLong());
+                        from.getLong(),
+                        Optional.empty(),
+                        Optional.empty());
         long accepted = from.getLong();
         boolean suspect = from.get() != 0;
         long maxTermNanos = from.getLong();
