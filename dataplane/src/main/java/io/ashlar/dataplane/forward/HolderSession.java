@@ -254,7 +254,8 @@ final class HolderSession {
         lost.forEach(ForwardedVolume::lost);
     }
 
-    private final class Call implements Permits.Request {
+    /** A request that waits for its permits, or has them. */
+    final class Call {
 
         private final ForwardedVolume client;
         private final long id;
@@ -275,14 +276,16 @@ final class HolderSession {
             this.adapter = adapter;
         }
 
-        @Override
-        public int bytes() {
+        /** The bytes that it takes of the window. */
+        int bytes() {
             return bytes;
         }
 
-        /** Sends the request, unless its client has left and may have resent it elsewhere. */
-        @Override
-        public boolean admitted() {
+        /**
+         * Sends the request, unless its client has left and may have resent it elsewhere. Returns
+         * false if it takes no permits.
+         */
+        boolean admitted() {
             if (!clients.contains(client)) {
                 abandon();
                 return false;

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.forward;
 
+import io.ashlar.dataplane.forward.HolderSession.Call;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -11,19 +12,9 @@ import java.util.Queue;
  */
 final class Permits {
 
-    /** A request that waits to be sent. */
-    interface Request {
-
-        /** The bytes that it takes of the window. */
-        int bytes();
-
-        /** Sends the request. Returns false if it is obsolete and takes no permits. */
-        boolean admitted();
-    }
-
     private final int maxRequests;
     private final int maxBytes;
-    private final Queue<Request> waiting = new ArrayDeque<>();
+    private final Queue<Call> waiting = new ArrayDeque<>();
     private int requests;
     private int bytes;
 
@@ -37,13 +28,13 @@ final class Permits {
         this.maxBytes = maxBytes;
     }
 
-    void want(Request request) {
+    void want(Call request) {
         waiting.add(request);
         admit();
     }
 
     /** Returns the permits of a request that is no longer in flight. */
-    void release(Request request) {
+    void release(Call request) {
         requests--;
         bytes -= request.bytes();
         admit();
@@ -51,7 +42,7 @@ final class Permits {
 
     private void admit() {
         while (requests < maxRequests) {
-            Request next = waiting.peek();
+            Call next = waiting.peek();
             if (next == null || bytes + next.bytes() > maxBytes) {
                 return;
             }

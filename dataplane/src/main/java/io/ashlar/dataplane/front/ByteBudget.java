@@ -157,7 +157,10 @@ public final class ByteBudget {
         }
     }
 
-    /** If any pool is waiting, makes every loop drop its stalled connections. */
+    /**
+     * If any pool is waiting, makes every loop drop its stalled connections. Call it several times
+     * per {@code stallNanos}; each loop checks at most four times in that period.
+     */
     void dropStalled(long nowNanos, long stallNanos) {
         if (!waiters.isEmpty()) {
             pools.forEach(pool -> pool.dropStalledSoon(nowNanos, stallNanos));

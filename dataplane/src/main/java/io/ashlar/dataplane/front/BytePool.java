@@ -121,14 +121,6 @@ public final class BytePool {
         holders.remove(holder);
     }
 
-    /**
-     * Drops stalled connections on all loops, if any connection is waiting for bytes. Call several
-     * times per {@code stallNanos}; each loop checks at most four times in that period.
-     */
-    void dropStalled(long nowNanos, long stallNanos) {
-        budget.dropStalled(nowNanos, stallNanos);
-    }
-
     /** Drops the stalled connections of this loop. */
     void dropStalledSoon(long nowNanos, long stallNanos) {
         loop.execute(() -> dropOwn(nowNanos, stallNanos));

@@ -178,7 +178,9 @@ public final class ConnectionFlow {
     private void dropStalled() {
         stallScheduled = false;
         if (requests.waitsForSpace()) {
-            window.pool().dropStalled(System.nanoTime(), resources.limits().stallTime().toNanos());
+            window.pool()
+                    .budget()
+                    .dropStalled(System.nanoTime(), resources.limits().stallTime().toNanos());
             watchForStalls();
         }
     }

@@ -208,13 +208,9 @@ final class RouteSearch {
     }
 
     /**
-     * Handles a route whose epoch does not admit the client. It reads the metadata to check whether
-     * that epoch's list of publications is outdated.
+     * Handles a route whose epoch does not admit the client. The metadata shows whether that
+     * epoch's list of publications is outdated.
      */
-    private void notAdmitted(BiConsumer<ErrorCode, String> onFailure) {
-        context.read(host.id(), view -> checkPublication(view, onFailure));
-    }
-
     private void checkPublication(
             Optional<VolumeView> view, BiConsumer<ErrorCode, String> onFailure) {
         String text = "volume '" + host.name() + "' is published to another node";
@@ -237,7 +233,7 @@ final class RouteSearch {
             route.volume().detach(); // another route won, or the search timed out
         } else if (!route.admission().admits(publication)) {
             route.volume().detach();
-            notAdmitted(onFailure);
+            context.read(host.id(), view -> checkPublication(view, onFailure));
         } else {
             answered = true;
             reply.done(route);

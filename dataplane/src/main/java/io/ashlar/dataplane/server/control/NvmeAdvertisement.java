@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the NVMe address in this server's row equal to the configured one. It is set at the start,
- * once all metadata peers support it, and again if the server was removed or the tables were
- * replaced. A server that has never listened for NVMe sends nothing. One thread calls {@link #run}.
+ * and again if the server was removed or the tables were replaced. A server that has never listened
+ * for NVMe sends nothing. One thread calls {@link #run}.
  */
 public final class NvmeAdvertisement {
 
@@ -58,25 +58,17 @@ public final class NvmeAdvertisement {
             return;
         }
         try {
-            if (client.submit(new Command.AdvertiseNvme(self, address))
-                    instanceof Answer.Rejected rejected) {
-                retryLater(rejected.message());
-            } else if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
-                port = ownPort(found.servers());
-                pending = false;
-            } else {
-                retryLater("the servers cannot be listed");
-            }
+            Answer _ = client.submit(new Command.AdvertiseNvme(self, address), Answer.class);
+            port = ownPort(client.ask(new Query.ListServers(), Answer.Servers.class).servers());
+            pending = false;
         } catch (StorageException e) {
-            retryLater(String.valueOf(e.getMessage()));
+            if (!pending) {
+                LOG.warn(
+                        "the NVMe address is not recorded yet, and will be sent again: {}",
+                        e.getMessage());
+            }
+            pending = true;
         }
-    }
-
-    private void retryLater(String reason) {
-        if (!pending) {
-            LOG.warn("the NVMe address is not recorded yet, and will be sent again: {}", reason);
-        }
-        pending = true;
     }
 
     private Optional<NvmePort> ownPort(List<ServerRow> rows) {

@@ -1,19 +1,15 @@
 package io.ashlar.ops.machine.setup;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.NativeFunction;
 import io.ashlar.ops.tool.Tool;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.invoke.MethodHandleProxies;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.function.IntUnaryOperator;
 
 /**
  * The daemons' user, for a process that runs as root. That user can put links into its own
@@ -49,17 +45,10 @@ record ServiceAccount(int uid, int gid) implements Account {
      * These calls affect one thread. They return the previous id, so only a second call shows a
      * failure.
      */
-    @SuppressWarnings("restricted") // the JDK has no API for these calls
     private static void set(String function, int id) throws IOException {
-        Linker linker = Linker.nativeLinker();
-        IntUnaryOperator call =
-                MethodHandleProxies.asInterfaceInstance(
-                        IntUnaryOperator.class,
-                        linker.downcallHandle(
-                                linker.defaultLookup().findOrThrow(function),
-                                FunctionDescriptor.of(JAVA_INT, JAVA_INT)));
-        int _ = call.applyAsInt(id);
-        if (call.applyAsInt(id) != id) {
+        NativeFunction setId = NativeFunction.named(function);
+        long _ = setId.call(id, 0);
+        if ((int) setId.call(id, 0) != id) {
             throw new IOException("%s(%d) is not permitted".formatted(function, id));
         }
     }
