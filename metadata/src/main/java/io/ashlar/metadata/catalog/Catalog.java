@@ -6,6 +6,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
@@ -60,7 +63,7 @@ public final class Catalog implements MetadataClient {
 
     @Override
     public Answer submit(Command command) {
-        return switch (Planner.plan(tables, group(), command)) {
+        return switch (Planner.plan(tables, group().view(), command)) {
             case Plan.Answered(Answer answer) -> answer;
             case Plan.Proposed(Event event) -> apply(event);
         };

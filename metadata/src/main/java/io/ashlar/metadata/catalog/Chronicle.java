@@ -6,6 +6,8 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.apply.Renumbering;
 import io.ashlar.metadata.catalog.history.DrillClusterEvents;
 import io.ashlar.metadata.catalog.history.HostKeyClusterEvents;

@@ -3,10 +3,9 @@
  * answers queries, and decides the leader's periodic work. It uses no Ratis, RocksDB, network,
  * threads, clocks or randomness.
  *
- * <p>This package has the entry points. The subpackages {@code plan}, {@code apply} and {@code
- * query} do the work, and share the checks in {@code rules}. {@link
- * io.ashlar.metadata.catalog.Catalog} combines these parts into an in-memory metadata group for the
- * simulator and tests.
+ * <p>The subpackages {@code plan}, {@code apply} and {@code query} do the work, and share the
+ * checks in {@code rules}. {@link io.ashlar.metadata.catalog.Catalog} combines these parts into an
+ * in-memory metadata group for the simulator and tests.
  */
 @NullMarked
 package io.ashlar.metadata.catalog;

@@ -12,6 +12,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.RegisterServer;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,7 +40,7 @@ class AddressRuleTest {
     }
 
     private Plan plan(GroupState group, RegisterServer command) {
-        return Planner.plan(catalog.tables(), group, command);
+        return Planner.plan(catalog.tables(), group.view(), command);
     }
 
     private String refusal(GroupState group, RegisterServer command) {

@@ -12,6 +12,8 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.BackupTask;
@@ -38,7 +40,7 @@ final class ApiCluster extends CatalogFixture {
     /** Plans a command without applying it. */
     Event plan(Command command) {
         GroupState group = Cluster.leader(Cluster.able(tables), now);
-        return eventOf(Planner.plan(tables, group, command));
+        return eventOf(Planner.plan(tables, group.view(), command));
     }
 
     boolean applies(Event event) {

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ExtentRow;
@@ -129,7 +131,8 @@ class ChronicleTest extends CatalogFixture {
         Chronicle.apply(tables, new Stamped(new Event.ClusterFormed(Cluster.ID, 0), 1));
         Event.ServerDraining on = new Event.ServerDraining(server(1), true);
         Event.ServerDraining off = new Event.ServerDraining(server(1), false);
-        if (Planner.plan(tables, register(1, 1)) instanceof Plan.Proposed(Event registered)) {
+        if (Planner.plan(tables, Observed.NOTHING.view(), register(1, 1))
+                instanceof Plan.Proposed(Event registered)) {
             Chronicle.apply(tables, new Stamped(registered, 1));
         }
         for (int i = 0; i < Chronicle.MOST_ROWS; i++) {

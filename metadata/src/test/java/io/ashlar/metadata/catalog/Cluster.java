@@ -18,6 +18,7 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletionSettings;

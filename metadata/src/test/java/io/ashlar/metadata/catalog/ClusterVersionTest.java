@@ -11,6 +11,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
@@ -63,7 +64,12 @@ class ClusterVersionTest extends CatalogFixture {
     @Test
     void aNewClusterAndImportedTablesHaveTheLatestVersion() {
         MemoryTables empty = new MemoryTables();
-        Event formed = eventOf(Planner.plan(empty, new Command.FormCluster(Cluster.ID)));
+        Event formed =
+                eventOf(
+                        Planner.plan(
+                                empty,
+                                Observed.NOTHING.view(),
+                                new Command.FormCluster(Cluster.ID)));
         Chronicle.apply(empty, new Stamped(formed, 1));
 
         assertEquals(ClusterVersion.LATEST, empty.version());
@@ -76,7 +82,7 @@ class ClusterVersionTest extends CatalogFixture {
         Chronicle.apply(first, new Stamped(new Event.ClusterFormed(Cluster.ID, 0), 0));
 
         assertEquals(ClusterVersion.V0_3_0, first.version());
-        eventOf(Planner.plan(first, leader(ONE_DOWN), new Command.SwitchBalancer(false)));
+        eventOf(Planner.plan(first, leader(ONE_DOWN).view(), new Command.SwitchBalancer(false)));
     }
 
     @Test
@@ -96,7 +102,7 @@ class ClusterVersionTest extends CatalogFixture {
         assertRefused(
                 ErrorCode.WRONG_VERSION,
                 "run 0.4.0: metadata peer m2@h:2",
-                answerOf(Planner.plan(tables, leader(MIXED), FORCE)));
+                answerOf(Planner.plan(tables, leader(MIXED).view(), FORCE)));
 
         heartbeat(2, ABLE.withAbilities(ClusterVersion.V0_3_0.serverLevel()));
         refused(ErrorCode.WRONG_VERSION, "run 0.4.0: server server-2", FORCE);
@@ -109,10 +115,10 @@ class ClusterVersionTest extends CatalogFixture {
         assertRefused(
                 ErrorCode.CONFLICT,
                 "unreachable: metadata peer m2@h:2, server server-3.",
-                answerOf(Planner.plan(tables, leader(ONE_DOWN), FINALIZE)));
+                answerOf(Planner.plan(tables, leader(ONE_DOWN).view(), FINALIZE)));
         assertEquals(
                 new Event.VersionRaised(17),
-                eventOf(Planner.plan(tables, leader(ONE_DOWN), FORCE)));
+                eventOf(Planner.plan(tables, leader(ONE_DOWN).view(), FORCE)));
     }
 
     @Test
@@ -124,7 +130,7 @@ class ClusterVersionTest extends CatalogFixture {
         assertRefused(
                 ErrorCode.UNAVAILABLE,
                 "has not yet reported",
-                answerOf(Planner.plan(tables, elected, FORCE)));
+                answerOf(Planner.plan(tables, elected.view(), FORCE)));
     }
 
     @Test

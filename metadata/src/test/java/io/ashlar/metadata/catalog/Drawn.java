@@ -8,7 +8,11 @@ import static io.ashlar.metadata.catalog.Cluster.server;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.periodic.RequestExpiry;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -202,7 +206,7 @@ public final class Drawn {
 
     private Optional<Event> plan(Command command, long nowMillis) {
         GroupState group = Cluster.leader(Cluster.able(tables), nowMillis);
-        return switch (Planner.plan(tables, group, command)) {
+        return switch (Planner.plan(tables, group.view(), command)) {
             case Plan.Proposed(Event event) -> Optional.of(event);
             case Plan.Answered _ -> Optional.empty();
         };

@@ -22,6 +22,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;

@@ -19,7 +19,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.health.HostHealth;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.HostPaths;
@@ -156,7 +159,7 @@ class HostPathsTest {
     }
 
     private Plan plan(Command command) {
-        return Planner.plan(catalog.tables(), group(), command);
+        return Planner.plan(catalog.tables(), group().view(), command);
     }
 
     private Event event(Command command) {

@@ -12,6 +12,10 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.BackupRow;
@@ -164,7 +168,7 @@ class JobLawsTest {
 
     private Optional<Event> plan(Command command) {
         GroupState group = Cluster.leader(Cluster.able(tables), 0);
-        return Planner.plan(tables, group, command) instanceof Plan.Proposed(Event event)
+        return Planner.plan(tables, group.view(), command) instanceof Plan.Proposed(Event event)
                 ? Optional.of(event)
                 : Optional.empty();
     }

@@ -22,6 +22,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.plan.SnapshotPlans;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
@@ -464,7 +465,8 @@ class JobsTest extends CatalogFixture {
     }
 
     private List<BackupRow.InStore> otherStores(Command record) {
-        Event event = Cluster.eventOf(Planner.plan(tables, record)).unwrapped();
+        Event event =
+                Cluster.eventOf(Planner.plan(tables, Observed.NOTHING.view(), record)).unwrapped();
         return ((Event.BackupRecorded) event).backup().otherStores();
     }
 

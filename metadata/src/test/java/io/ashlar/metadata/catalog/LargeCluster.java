@@ -10,7 +10,11 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.periodic.Balancer;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
@@ -127,7 +131,7 @@ final class LargeCluster {
     }
 
     private void submit(Command command) {
-        apply(storage.read(tables -> Planner.plan(tables, group, command)));
+        apply(storage.read(tables -> Planner.plan(tables, group.view(), command)));
     }
 
     private void apply(Plan plan) {
@@ -141,7 +145,7 @@ final class LargeCluster {
     /** Plans a volume without creating it, and returns its number of mirrors. */
     int planVolume(long size, Meter meter) {
         Command create = Cluster.createVolume("new", size, MIRRORS);
-        Plan plan = measure(meter, tables -> Planner.plan(tables, group, create));
+        Plan plan = measure(meter, tables -> Planner.plan(tables, group.view(), create));
         return ((Event.VolumeCreated) eventOf(plan)).locations().size();
     }
 
@@ -173,7 +177,7 @@ final class LargeCluster {
             for (Command command :
                     measure(meter, tables -> repairs.due(tables, group.observed(), later))) {
                 ((Command.PlanMirrors) command).addOn().ifPresent(targets::add);
-                apply(measure(meter, tables -> Planner.plan(tables, group, command)));
+                apply(measure(meter, tables -> Planner.plan(tables, group.view(), command)));
             }
         }
         return targets;
@@ -185,7 +189,8 @@ final class LargeCluster {
         storage.read(tables -> balancer.due(tables, group, 0));
         long later = Duration.ofDays(1).toNanos();
         List<Command> moves = measure(meter, tables -> balancer.due(tables, group, later));
-        moves.forEach(move -> eventOf(measure(meter, tables -> Planner.plan(tables, group, move))));
+        moves.forEach(move ->
+                eventOf(measure(meter, tables -> Planner.plan(tables, group.view(), move))));
         return moves.size();
     }
 

@@ -15,7 +15,11 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.Outcome.Stale;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.model.Holder;
@@ -113,7 +117,7 @@ class LeaseTest extends CatalogFixture {
     void doesNotGrantAnExpiredHoldersVolumeIfItReturnedMeanwhile() {
         acquire(holder(1, 1));
         expire(1);
-        Plan plan = Planner.plan(tables, acquireLease(volume, 2));
+        Plan plan = Planner.plan(tables, Observed.NOTHING.view(), acquireLease(volume, 2));
         revive(1);
         assertInstanceOf(Stale.class, Applier.apply(tables, eventOf(plan)));
     }

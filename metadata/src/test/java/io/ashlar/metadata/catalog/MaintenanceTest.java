@@ -23,7 +23,11 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.periodic.MaintenanceExpiry;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -107,7 +111,7 @@ class MaintenanceTest extends CatalogFixture {
     }
 
     private Plan plan(TablesView tables, Command command) {
-        return Planner.plan(tables, Cluster.group(Map.of(), Map.of(), now), command);
+        return Planner.plan(tables, Cluster.group(Map.of(), Map.of(), now).view(), command);
     }
 
     private Event planEnter(TablesView tables, int n) {

@@ -9,6 +9,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
@@ -88,7 +92,7 @@ final class ManySnapshots {
     }
 
     Answer submit(Command command) {
-        Plan plan = storage.read(view -> Planner.plan(view, group, command));
+        Plan plan = storage.read(view -> Planner.plan(view, group.view(), command));
         if (!(plan instanceof Plan.Proposed(Event event))) {
             throw new AssertionError(plan);
         }

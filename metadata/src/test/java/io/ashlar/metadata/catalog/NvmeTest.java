@@ -27,6 +27,9 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NvmePaths;
@@ -145,7 +148,9 @@ class NvmeTest extends CatalogFixture {
     void serversThatAdvertiseAtOnceGetDifferentSlots() {
         Tables tables = imported();
         List<Plan> plans =
-                Stream.of(1, 2).map(n -> Planner.plan(tables, advertise(n, 4420))).toList();
+                Stream.of(1, 2)
+                        .map(n -> Planner.plan(tables, Observed.NOTHING.view(), advertise(n, 4420)))
+                        .toList();
 
         plans.forEach(plan -> Applier.apply(tables, eventOf(plan)));
 

@@ -18,6 +18,10 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.EpochStart;
@@ -195,7 +199,7 @@ class OverrideTest extends CatalogFixture {
     @Test
     void aMirrorThatReturnedMeanwhileIsNotAbandoned() {
         expire(1);
-        Plan plan = Planner.plan(tables, override(B, 4));
+        Plan plan = Planner.plan(tables, Observed.NOTHING.view(), override(B, 4));
         Event planned = eventOf(plan);
         revive(1);
         ExtentRow before = row(EXTENT);

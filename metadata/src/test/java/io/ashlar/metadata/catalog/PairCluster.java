@@ -12,10 +12,14 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.periodic.Balancer;
 import io.ashlar.metadata.catalog.periodic.RequestExpiry;
 import io.ashlar.metadata.catalog.periodic.SlowDevices;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.codec.MachineSamples;
 import io.ashlar.metadata.event.Event;
@@ -264,7 +268,7 @@ final class PairCluster {
     }
 
     Plan plan(Command command) {
-        Plan plan = Planner.plan(tables, group(), command);
+        Plan plan = Planner.plan(tables, group().view(), command);
         if (plan instanceof Plan.Answered(Answer.Rejected refusal)) {
             assertTrue(
                     refusal.message().split(" ").length >= 3,

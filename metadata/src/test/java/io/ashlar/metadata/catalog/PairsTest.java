@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.health.Health;
+import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeCondition;

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.apply.Receipts;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NewsRange;

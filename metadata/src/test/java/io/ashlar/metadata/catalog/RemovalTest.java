@@ -16,6 +16,9 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Lease;
@@ -116,9 +119,11 @@ class RemovalTest extends CatalogFixture {
         MemoryTables tables = new MemoryTables();
         Applier.apply(tables, new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level()));
         for (int n = 1; n <= 2; n++) {
-            Applier.apply(tables, eventOf(Planner.plan(tables, register(n, 1))));
+            Applier.apply(
+                    tables, eventOf(Planner.plan(tables, Observed.NOTHING.view(), register(n, 1))));
         }
-        Event created = eventOf(Planner.plan(tables, createVolume("db", GIB, 2)));
+        Event created =
+                eventOf(Planner.plan(tables, Observed.NOTHING.view(), createVolume("db", GIB, 2)));
         Applier.apply(tables, new Event.ServerExpired(server(2), 1));
         Applier.apply(tables, new Event.ServerRemoved(server(2), 1));
         assertInstanceOf(Outcome.Stale.class, Applier.apply(tables, created));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.Seeds;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.RewriteRow;

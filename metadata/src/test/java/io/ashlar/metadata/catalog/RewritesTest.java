@@ -15,6 +15,8 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Liveness;
@@ -269,7 +271,11 @@ class RewritesTest {
     @Test
     void aNewLeaderReservesNothingUntilTheServersHaveReported() {
         cluster.accepted(first.start(BACKUP, false));
-        Plan plan = Planner.plan(cluster.tables, first.update(Phase.PREPARING, 8192, 0, ""));
+        Plan plan =
+                Planner.plan(
+                        cluster.tables,
+                        Observed.NOTHING.view(),
+                        first.update(Phase.PREPARING, 8192, 0, ""));
         assertEquals(ErrorCode.UNAVAILABLE, refusal(answerOf(plan)));
     }
 

@@ -8,7 +8,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.periodic.SelectorSync;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
@@ -85,7 +88,7 @@ class SelectorLawsTest {
 
     private void propose(Command command) {
         GroupState group = Cluster.leader(Cluster.able(tables), cluster.now);
-        if (Planner.plan(tables, group, command) instanceof Plan.Proposed(Event event)) {
+        if (Planner.plan(tables, group.view(), command) instanceof Plan.Proposed(Event event)) {
             inFlight.add(event);
         }
     }

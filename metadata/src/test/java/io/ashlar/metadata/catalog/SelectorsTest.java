@@ -14,7 +14,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.periodic.SelectorSync;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
@@ -462,7 +465,7 @@ class SelectorsTest {
             GroupState group = Cluster.leader(Cluster.able(tables), cluster.now);
             assertInstanceOf(
                     Plan.Proposed.class,
-                    Planner.plan(counted.view(), group, ApiCluster.as(admin, command)));
+                    Planner.plan(counted.view(), group.view(), ApiCluster.as(admin, command)));
             long rows = counted.rows();
             assertTrue(rows < 100, rows + " rows");
         }
@@ -499,7 +502,8 @@ class SelectorsTest {
 
         Tables imported = cluster.imported();
         for (Command command : SelectorSync.due(imported)) {
-            Applier.apply(imported, eventOf(Planner.plan(imported, command)));
+            Applier.apply(
+                    imported, eventOf(Planner.plan(imported, Observed.NOTHING.view(), command)));
         }
 
         assertEquals(job, imported.jobs().rows().getFirst());
@@ -560,7 +564,9 @@ class SelectorsTest {
         assertTrue(counted.rows() < 10);
         create("late", GOLD);
         assertInstanceOf(
-                Plan.Proposed.class, Planner.plan(counted.view(), new Command.ApplySelectors()));
+                Plan.Proposed.class,
+                Planner.plan(
+                        counted.view(), Observed.NOTHING.view(), new Command.ApplySelectors()));
         assertTrue(counted.rows() < 50);
         cluster.accepted(new Command.DeleteVolume("late", false));
 

@@ -18,6 +18,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.plan.SnapshotPlans;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -258,7 +262,9 @@ class SnapshotsTest extends CatalogFixture {
 
     @Test
     void aDeletionThatDidNotKnowOfASnapshotIsPlannedAgain() {
-        Plan plan = Planner.plan(tables, new Command.DeleteVolume("db", false));
+        Plan plan =
+                Planner.plan(
+                        tables, Observed.NOTHING.view(), new Command.DeleteVolume("db", false));
         planned(1, "db@monday");
         assertInstanceOf(Outcome.Stale.class, Applier.apply(tables, eventOf(plan)));
         assertEquals(1, shown("db").size());

@@ -11,8 +11,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.health.Health;
-import io.ashlar.metadata.catalog.plan.CommandPlanner;
-import io.ashlar.metadata.catalog.plan.Decision;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.model.AttachedClient;
@@ -170,11 +170,13 @@ class SourcesTest {
             reports.replaceAll((_, report) -> report.withLoad(report.load().withClients(clients)));
             assertEquals(
                     clients.isEmpty(),
-                    CommandPlanner.plan(
+                    Planner.plan(
                                     cluster.tables,
-                                    new Observed(reports, Set.of(), observed.levels()).view(),
+                                    new Observed(reports, Set.of(), observed.levels())
+                                            .view()
+                                            .view(),
                                     delete)
-                            instanceof Decision.Proposed);
+                            instanceof Plan.Proposed);
         }
     }
 

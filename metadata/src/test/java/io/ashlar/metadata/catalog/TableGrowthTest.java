@@ -9,9 +9,13 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Indexes;
 import io.ashlar.metadata.catalog.history.OlderClusterEvents;
 import io.ashlar.metadata.catalog.periodic.RequestExpiry;
 import io.ashlar.metadata.catalog.periodic.SelectorSync;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeletionSettings;
@@ -156,7 +160,8 @@ class TableGrowthTest {
         assertEquals(site.tables.schedules().rows().size(), runs.size());
         runs.forEach(run ->
                 Applier.apply(
-                        tables.view(), Cluster.eventOf(Planner.plan(tables.view(), group, run))));
+                        tables.view(),
+                        Cluster.eventOf(Planner.plan(tables.view(), group.view(), run))));
         return tables.rows();
     }
 
@@ -199,7 +204,7 @@ class TableGrowthTest {
         Plan plan =
                 Planner.plan(
                         tables.view(),
-                        Cluster.leader(Cluster.able(site.tables), site.now),
+                        Cluster.leader(Cluster.able(site.tables), site.now).view(),
                         new Command.DeleteVolume("v0", true, true).permanently());
         Chronicle.apply(tables.view(), new Stamped(Cluster.eventOf(plan), site.now));
         assertEquals(Optional.empty(), site.tables.names().get("v0"));

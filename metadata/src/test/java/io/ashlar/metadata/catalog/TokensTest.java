@@ -30,6 +30,8 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeviceClass;
@@ -321,7 +323,9 @@ class TokensTest {
         List<Long> reads = new ArrayList<>();
         for (int i = 100; i < 300; i++) {
             Command create = keyed(limited, i, createVolume("q-" + i, 512, 3));
-            Applier.apply(counted.view(), eventOf(Planner.plan(counted.view(), create)));
+            Applier.apply(
+                    counted.view(),
+                    eventOf(Planner.plan(counted.view(), Observed.NOTHING.view(), create)));
             reads.add(counted.rows());
         }
         assertEquals(reads.get(1), reads.getLast());

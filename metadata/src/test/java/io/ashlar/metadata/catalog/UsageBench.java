@@ -11,6 +11,9 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.apply.Applier;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.query.LargestUsers;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
@@ -75,7 +78,7 @@ public final class UsageBench {
                             "t", Role.VOLUMES, "t-", Quota.NONE, new StorageQuota(1L << 60, 0, 0));
             bench.measure(
                     "a quota check for a tenth of the volumes",
-                    tables -> Planner.plan(tables, bench.group, create));
+                    tables -> Planner.plan(tables, bench.group.view(), create));
             bench.fillDevice(1);
             bench.query("status with a full device", new Query.ShowStatus());
             bench.submit(new Command.ExpireServer(Cluster.server(1), 1));
@@ -158,7 +161,7 @@ public final class UsageBench {
     }
 
     private Answer submit(Command command) {
-        Event event = eventOf(storage.read(tables -> Planner.plan(tables, group, command)));
+        Event event = eventOf(storage.read(tables -> Planner.plan(tables, group.view(), command)));
         return ((Outcome.Applied) storage.apply(tables -> Applier.apply(tables, event))).answer();
     }
 

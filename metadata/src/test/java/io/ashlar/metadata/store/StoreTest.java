@@ -16,10 +16,11 @@ import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.Drawn;
-import io.ashlar.metadata.catalog.Outcome;
-import io.ashlar.metadata.catalog.Plan;
-import io.ashlar.metadata.catalog.Planner;
+import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Same;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
@@ -128,7 +129,9 @@ class StoreTest {
             apply(tables, 0, new Event.ClusterFormed(Cluster.ID, 0));
             Path checkpoint = directory.resolve("checkpoint");
             tables.checkpoint(new Applied(1, 0), checkpoint);
-            Plan plan = tables.read(view -> Planner.plan(view, register(1, 1)));
+            Plan plan =
+                    tables.read(
+                            view -> Planner.plan(view, Observed.NOTHING.view(), register(1, 1)));
             apply(tables, 1, ((Plan.Proposed) plan).event());
             assertTrue(tables.read(view -> view.servers().get(server(1))).isPresent());
 
@@ -165,7 +168,7 @@ class StoreTest {
             tables.rebuild(Optional.empty());
             apply(tables, 0, new Event.ClusterFormed(Cluster.ID, 0));
             tables.read(view -> {
-                Plan plan = Planner.plan(view, register(1, 1));
+                Plan plan = Planner.plan(view, Observed.NOTHING.view(), register(1, 1));
                 apply(tables, 1, ((Plan.Proposed) plan).event());
                 assertTrue(view.servers().get(server(1)).isEmpty());
                 assertTrue(view.devices().rows().isEmpty());
@@ -450,7 +453,12 @@ class StoreTest {
                         apply(
                                 tables,
                                 1,
-                                ((Plan.Proposed) Planner.plan(view, register(1, 1))).event());
+                                ((Plan.Proposed)
+                                                Planner.plan(
+                                                        view,
+                                                        Observed.NOTHING.view(),
+                                                        register(1, 1)))
+                                        .event());
                         return view.servers().rows();
                     }));
             assertEquals(1, tables.read(view -> view.servers().rows()).size());

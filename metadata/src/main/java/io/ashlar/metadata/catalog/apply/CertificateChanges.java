@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.CertificateRow;
 import io.ashlar.metadata.table.Schema;
@@ -11,7 +10,7 @@ import io.ashlar.metadata.table.Tables;
 final class CertificateChanges {
     private CertificateChanges() {}
 
-    static ApplyResult reported(Tables tables, Event.CertificatesReported e) {
+    static Outcome reported(Tables tables, Event.CertificatesReported e) {
         Table<String, CertificateRow> rows = tables.table(Schema.CERTIFICATES);
         e.obsolete().forEach(daemon -> rows.remove(daemon.key()));
         if (e.row().certificates().isEmpty()) {
@@ -19,6 +18,6 @@ final class CertificateChanges {
         } else {
             rows.put(e.row().daemon().key(), e.row());
         }
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

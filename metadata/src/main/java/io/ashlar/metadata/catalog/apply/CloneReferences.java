@@ -1,8 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -23,7 +21,6 @@ import java.util.Optional;
  * last of them is deleted.
  */
 final class CloneReferences {
-
     private CloneReferences() {}
 
     /** Whether the parent snapshot is taken and not deleted. */
@@ -130,7 +127,7 @@ final class CloneReferences {
         }
     }
 
-    static ApplyResult originLeft(Tables tables, Event.OriginLeft e) {
+    static Outcome originLeft(Tables tables, Event.OriginLeft e) {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
@@ -140,25 +137,25 @@ final class CloneReferences {
         }
         tables.volumes().put(e.volume(), row.get().withOrigin(Optional.empty()));
         release(tables, row.get().parent());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult flattenRequested(Tables tables, Event.FlattenRequested e) {
+    static Outcome flattenRequested(Tables tables, Event.FlattenRequested e) {
         Optional<VolumeRow> row =
                 tables.volumes().get(e.volume()).filter(v -> v.origin().isPresent());
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone or has no parent");
         }
         tables.volumes().put(e.volume(), row.get().asFlattening());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult trimmed(Tables tables, Event.VolumeTrimmed e) {
+    static Outcome trimmed(Tables tables, Event.VolumeTrimmed e) {
         Optional<VolumeRow> row = tables.volumes().get(e.volume()).filter(VolumeRow::deleted);
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone or is not deleted");
         }
         tables.volumes().put(e.volume(), row.get().asTrimmed());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

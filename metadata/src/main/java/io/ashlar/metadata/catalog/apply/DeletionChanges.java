@@ -2,7 +2,7 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
@@ -24,22 +24,19 @@ import java.util.function.Consumer;
  * deletion.
  */
 final class DeletionChanges {
-
-    private static final ApplyResult DONE = new ApplyResult.Applied(new Answer.Done());
-
     private DeletionChanges() {}
 
-    static ApplyResult configured(Tables tables, Event.DeletionConfigured e) {
+    static Outcome configured(Tables tables, Event.DeletionConfigured e) {
         tables.table(Schema.DELETION_SETTINGS).put(DeletionSettings.KEY, e.settings());
-        return DONE;
+        return Outcome.DONE;
     }
 
-    static ApplyResult deleted(Tables tables, Event.VolumeDeleted e) {
+    static Outcome deleted(Tables tables, Event.VolumeDeleted e) {
         return ifUnchanged(
                 tables, e, volume -> deletePermanently(tables, volume, e.keepSnapshots()));
     }
 
-    private static ApplyResult ifUnchanged(
+    private static Outcome ifUnchanged(
             Tables tables, Event.VolumeDeleted e, Consumer<VolumeRow> delete) {
         Optional<VolumeRow> row =
                 tables.volumes()
@@ -58,7 +55,7 @@ final class DeletionChanges {
             return new Stale("volume " + e.volume() + " got a snapshot meanwhile");
         }
         delete.accept(volume);
-        return DONE;
+        return Outcome.DONE;
     }
 
     private static void deletePermanently(Tables tables, VolumeRow volume, boolean keepSnapshots) {
@@ -72,7 +69,7 @@ final class DeletionChanges {
         kept.ifPresent(row -> tables.table(Schema.DELETED_VOLUMES).remove(row.key()));
     }
 
-    static ApplyResult softDeleted(Tables tables, Event.VolumeSoftDeleted e) {
+    static Outcome softDeleted(Tables tables, Event.VolumeSoftDeleted e) {
         if (tables.volumes().get(e.deletion().volume()).filter(VolumeRow::deleted).isPresent()) {
             return new Stale("volume " + e.deletion().volume() + " was purged meanwhile");
         }
@@ -118,7 +115,7 @@ final class DeletionChanges {
         CloneReferences.releaseName(tables, fenced);
     }
 
-    static ApplyResult undeleted(Tables tables, Event.VolumeUndeleted e) {
+    static Outcome undeleted(Tables tables, Event.VolumeUndeleted e) {
         Optional<DeletedVolume> row = find(tables, e.volume(), e.deletedMillis());
         if (row.isEmpty() || RenameRule.isTaken(tables, e.name(), e.volume())) {
             return new Stale("volume " + e.volume() + " or the name '" + e.name() + "' changed");
@@ -137,17 +134,17 @@ final class DeletionChanges {
                 before.published(before.publications().empty()).withNames(e.name(), List.of()),
                 row.get(),
                 e.atMillis());
-        return new ApplyResult.Applied(
+        return new Outcome.Applied(
                 new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
     }
 
-    static ApplyResult purged(Tables tables, Event.VolumePurged e) {
+    static Outcome purged(Tables tables, Event.VolumePurged e) {
         Optional<DeletedVolume> row = find(tables, e.volume(), e.deletedMillis());
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " was undeleted or purged meanwhile");
         }
         deletePermanently(tables, tables.volumes().require(e.volume()), row.get().keepSnapshots());
-        return DONE;
+        return Outcome.DONE;
     }
 
     private static Optional<DeletedVolume> find(

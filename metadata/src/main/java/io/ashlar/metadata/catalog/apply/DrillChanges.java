@@ -3,8 +3,8 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -20,7 +20,6 @@ import java.util.function.UnaryOperator;
  * same event, so that volume cannot be left behind.
  */
 final class DrillChanges {
-
     private DrillChanges() {}
 
     /** Sets the interval between a job's drills, or turns periodic drills off. */
@@ -37,7 +36,7 @@ final class DrillChanges {
         put(tables, row.state().failures() > 0 ? row.with(row.state().request()) : row);
     }
 
-    static ApplyResult requested(Tables tables, Event.DrillRequested e) {
+    static Outcome requested(Tables tables, Event.DrillRequested e) {
         Optional<DrillRow> before = tables.table(Schema.DRILLS).get(e.job());
         if (tables.jobs().get(e.job()).isEmpty()
                 || before.filter(row -> row.state().epoch() != e.epoch()).isPresent()) {
@@ -48,10 +47,10 @@ final class DrillChanges {
                 before.map(row -> row.with(row.state().request()))
                         .orElseGet(
                                 () -> DrillRow.created(e.job(), Optional.empty(), e.atMillis())));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult started(Tables tables, Event.DrillStarted e) {
+    static Outcome started(Tables tables, Event.DrillStarted e) {
         long runner = e.run().runner();
         return change(
                 tables,
@@ -65,7 +64,7 @@ final class DrillChanges {
                                                 e.atMillis())));
     }
 
-    static ApplyResult volumeCreated(Tables tables, Event.DrillVolumeCreated e) {
+    static Outcome volumeCreated(Tables tables, Event.DrillVolumeCreated e) {
         Optional<DrillRow> row = DrillRule.running(tables, e.run());
         if (row.isEmpty()
                 || !tables.cluster().next().equals(e.expected())
@@ -81,7 +80,7 @@ final class DrillChanges {
         return new Applied(new Answer.Volume(Views.ofNew(tables, id)));
     }
 
-    static ApplyResult volumeDeleted(Tables tables, Event.DrillVolumeDeleted e) {
+    static Outcome volumeDeleted(Tables tables, Event.DrillVolumeDeleted e) {
         return change(
                 tables,
                 DrillRule.running(tables, e.run())
@@ -90,7 +89,7 @@ final class DrillChanges {
                 row -> withoutVolume(tables, row));
     }
 
-    static ApplyResult ended(Tables tables, Event.DrillEnded e) {
+    static Outcome ended(Tables tables, Event.DrillEnded e) {
         return change(
                 tables,
                 DrillRule.running(tables, e.run()),
@@ -123,13 +122,13 @@ final class DrillChanges {
         return row.withVolume(Optional.empty());
     }
 
-    private static ApplyResult change(
+    private static Outcome change(
             Tables tables, Optional<DrillRow> row, UnaryOperator<DrillRow> change) {
         if (row.isEmpty()) {
             return new Stale("the drill or its runner changed");
         }
         put(tables, change.apply(row.get()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     private static void put(Tables tables, DrillRow row) {

@@ -1,8 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.HoldRow;
 import io.ashlar.metadata.model.SnapshotKey;
@@ -10,22 +8,21 @@ import io.ashlar.metadata.table.Tables;
 
 /** Applies the events that place and release holds on snapshots. */
 final class HoldChanges {
-
     private HoldChanges() {}
 
-    static ApplyResult held(Tables tables, Event.SnapshotHeld e) {
+    static Outcome held(Tables tables, Event.SnapshotHeld e) {
         HoldRow row = e.row();
         if (tables.snapshots().get(row.snapshot()).filter(snapshot -> !snapshot.deleted()).isEmpty()
                 || (e.renewal() && tables.holds().get(row.id()).isEmpty())) {
             return new Stale("hold " + row.id() + " or its snapshot is gone");
         }
         tables.holds().put(row.id(), row);
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult released(Tables tables, Event.HoldReleased e) {
+    static Outcome released(Tables tables, Event.HoldReleased e) {
         tables.holds().remove(e.id());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** Removes the holds on a snapshot that is being deleted. */

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DiskIdentity;
@@ -17,10 +16,10 @@ final class IdentityChanges {
     private IdentityChanges() {}
 
     /** A deleted volume that has the identity may come back, so the two volumes exchange theirs. */
-    static ApplyResult adopted(Tables tables, Event.IdentityAdopted e) {
+    static Outcome adopted(Tables tables, Event.IdentityAdopted e) {
         Optional<String> obstacle = IdentityRule.obstacle(tables, e.row());
         if (obstacle.isPresent()) {
-            return new ApplyResult.Stale(obstacle.get());
+            return new Outcome.Stale(obstacle.get());
         }
         DiskIdentity former = IdentityRule.of(tables, e.row().volume());
         List<IdentityRow> rows = new ArrayList<>(List.of(e.row()));
@@ -33,7 +32,7 @@ final class IdentityChanges {
                 tables.table(Schema.IDENTITY_HOLDERS).put(row.identity().uuid(), row.volume());
             }
         }
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     static void remove(Tables tables, VolumeId volume) {

@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.IdleRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentFlush;
@@ -13,16 +12,15 @@ import io.ashlar.metadata.table.Tables;
 
 /** Keeps the records of idle extents; see {@link IdleRule}. */
 final class IdleChanges {
-
     private IdleChanges() {}
 
-    static ApplyResult recorded(Tables tables, Event.IdleExtentsRecorded e) {
+    static Outcome recorded(Tables tables, Event.IdleExtentsRecorded e) {
         Holder process = e.process();
         if (tables.servers()
                 .get(process.server())
                 .filter(row -> row.nonce() == process.nonce())
                 .isEmpty()) {
-            return new ApplyResult.Stale("the process of server " + process.server() + " changed");
+            return new Outcome.Stale("the process of server " + process.server() + " changed");
         }
         tables.table(Schema.IDLE_REPORTERS).put(process.server(), process.nonce());
         for (ExtentFlush report : e.extents()) {
@@ -30,7 +28,7 @@ final class IdleChanges {
                 tables.table(Schema.IDLE_EXTENTS).put(report.extent(), report.position().seq());
             }
         }
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** A coordinator of an earlier version would acknowledge writes that leave no durable trace. */

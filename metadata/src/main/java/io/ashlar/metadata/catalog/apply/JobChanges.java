@@ -1,9 +1,7 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -32,23 +30,23 @@ final class JobChanges {
 
     private JobChanges() {}
 
-    static ApplyResult removed(Tables tables, Event.JobRemoved e) {
+    static Outcome removed(Tables tables, Event.JobRemoved e) {
         return change(tables.jobs().get(e.job()), job -> ScheduleChanges.remove(tables, job.id()));
     }
 
-    static ApplyResult protect(Tables tables, Event.JobProtected e) {
+    static Outcome protect(Tables tables, Event.JobProtected e) {
         return change(
                 tables.jobs().get(e.job()),
                 job -> tables.table(Schema.PROTECTED_JOBS).put(job.id(), job.id()));
     }
 
-    static ApplyResult requested(Tables tables, Event.JobRequested e) {
+    static Outcome requested(Tables tables, Event.JobRequested e) {
         return change(
                 tables.jobs().get(e.job()).filter(job -> job.state().epoch() == e.epoch()),
                 job -> put(tables, job, job.state().request()));
     }
 
-    static ApplyResult started(Tables tables, Event.JobStarted e) {
+    static Outcome started(Tables tables, Event.JobStarted e) {
         Optional<RunnerRow> runner = tables.runners().get(e.runner()).filter(row -> row.job() == 0);
         if (runner.isEmpty() || !SnapshotChanges.fit(tables, e.expected(), e.snapshots())) {
             return new Stale("the runner, the counters or a volume changed");
@@ -65,13 +63,13 @@ final class JobChanges {
                 });
     }
 
-    static ApplyResult notStarted(Tables tables, Event.JobNotStarted e) {
+    static Outcome notStarted(Tables tables, Event.JobNotStarted e) {
         return change(
                 tables.jobs().get(e.job()).filter(job -> job.state().idleAfter(e.epoch())),
                 job -> put(tables, job, job.state().start(0, "", e.atMillis()).fail(e.reason())));
     }
 
-    static ApplyResult ended(Tables tables, Event.JobEnded e) {
+    static Outcome ended(Tables tables, Event.JobEnded e) {
         return change(
                 JobRule.running(tables, e.job(), e.epoch()),
                 job -> {
@@ -84,7 +82,7 @@ final class JobChanges {
                 });
     }
 
-    static ApplyResult recorded(Tables tables, Event.BackupRecorded e) {
+    static Outcome recorded(Tables tables, Event.BackupRecorded e) {
         BackupRow backup = e.backup();
         if (!JobRule.isAlive(tables, backup.volume())
                 || (e.job() != 0 && JobRule.running(tables, e.job(), e.epoch()).isEmpty())) {
@@ -96,18 +94,18 @@ final class JobChanges {
         if (e.job() != 0) {
             deleteSnapshots(tables, e.job(), backup.volume());
         }
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult registered(Tables tables, Event.RunnerRegistered e) {
+    static Outcome registered(Tables tables, Event.RunnerRegistered e) {
         if (tables.runners().get(e.runner()).isPresent()) {
             return new Stale("runner " + e.runner() + " is registered");
         }
         tables.runners().put(e.runner(), new RunnerRow(e.runner(), e.name(), 0));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult removed(Tables tables, Event.RunnerRemoved e) {
+    static Outcome removed(Tables tables, Event.RunnerRemoved e) {
         return change(
                 tables.runners().get(e.runner()),
                 runner -> {
@@ -128,12 +126,12 @@ final class JobChanges {
         return failed.failures() <= IMMEDIATE_RETRIES ? failed.request() : failed;
     }
 
-    private static <R> ApplyResult change(Optional<R> row, Consumer<R> write) {
+    private static <R> Outcome change(Optional<R> row, Consumer<R> write) {
         if (row.isEmpty()) {
             return new Stale("the job or its runner changed");
         }
         write.accept(row.get());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     private static void put(Tables tables, JobRow job, JobState state) {

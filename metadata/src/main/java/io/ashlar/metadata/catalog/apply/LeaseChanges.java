@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -13,10 +13,9 @@ import java.util.Optional;
 
 /** Applies grants and releases of leases. */
 final class LeaseChanges {
-
     private LeaseChanges() {}
 
-    static ApplyResult granted(Tables tables, Event.LeaseGranted e) {
+    static Outcome granted(Tables tables, Event.LeaseGranted e) {
         Optional<VolumeRow> volume = tables.volumes().get(e.volume());
         if (volume.isEmpty()
                 || volume.get().lease().epoch() != e.previousEpoch()
@@ -32,7 +31,7 @@ final class LeaseChanges {
                         next.epoch(), Views.volume(tables, e.volume()).orElseThrow()));
     }
 
-    static ApplyResult released(Tables tables, Event.LeaseReleased e) {
+    static Outcome released(Tables tables, Event.LeaseReleased e) {
         Lease held = new Lease(e.epoch(), Optional.of(e.holder()));
         Optional<VolumeRow> volume =
                 tables.volumes().get(e.volume()).filter(v -> v.lease().equals(held));
@@ -41,6 +40,6 @@ final class LeaseChanges {
         }
         Lease free = new Lease(e.epoch(), Optional.empty());
         tables.volumes().put(e.volume(), volume.get().withLease(free));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

@@ -9,7 +9,6 @@ import java.util.List;
 
 /** Ends the reports of lost writes when no client that can have lost them is left (P5). */
 final class LossReports {
-
     /** Stored logs were applied without this rule until an event had this level. */
     private static final int FIRST_LEVEL = 14;
 

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.MachineRule;
 import io.ashlar.metadata.event.Event;
@@ -12,31 +11,30 @@ import java.util.Optional;
 
 /** Applies the changes of machines and join tokens. */
 final class MachineChanges {
-
     private MachineChanges() {}
 
     /** The check of the version also keeps two machines from using one token. */
-    static ApplyResult changed(Tables tables, Event.MachinesChanged e) {
+    static Outcome changed(Tables tables, Event.MachinesChanged e) {
         Table<String, JoinTokenRow> tokens = tables.table(Schema.JOIN_TOKENS);
         if (MachineRule.version(tables) != e.expected()
                 || e.token().filter(row -> tokens.get(row.hash()).isEmpty()).isPresent()) {
-            return new ApplyResult.Stale("the machines or the join token changed meanwhile");
+            return new Outcome.Stale("the machines or the join token changed meanwhile");
         }
         HostKeyRule.removeOfFormerMachines(tables, e.list());
         tables.table(Schema.MACHINES).put(MachineRule.KEY, e.list());
         e.token().ifPresent(row -> tokens.put(row.hash(), row));
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult tokensChanged(Tables tables, Event.JoinTokensChanged e) {
+    static Outcome tokensChanged(Tables tables, Event.JoinTokensChanged e) {
         Table<String, JoinTokenRow> tokens = tables.table(Schema.JOIN_TOKENS);
         if (e.added().flatMap(row -> tokens.get(row.hash())).isPresent()
                 || !e.removed().stream()
                         .allMatch(row -> tokens.get(row.hash()).equals(Optional.of(row)))) {
-            return new ApplyResult.Stale("a join token changed meanwhile");
+            return new Outcome.Stale("a join token changed meanwhile");
         }
         e.removed().forEach(row -> tokens.remove(row.hash()));
         e.added().ifPresent(row -> tokens.put(row.hash(), row));
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

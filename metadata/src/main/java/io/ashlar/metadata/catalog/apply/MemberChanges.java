@@ -2,7 +2,7 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.rules.IdleRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
@@ -22,10 +22,9 @@ import java.util.Optional;
 
 /** Applies changes of in-sync sets (protocol.md, "Coordinator to metadata group"). */
 final class MemberChanges {
-
     private MemberChanges() {}
 
-    static ApplyResult changed(Tables tables, Event.MembersChanged e) {
+    static Outcome changed(Tables tables, Event.MembersChanged e) {
         return new Applied(
                 new Answer.MembersChanged(
                         e.changes().stream().map(change -> apply(tables, change)).toList()));

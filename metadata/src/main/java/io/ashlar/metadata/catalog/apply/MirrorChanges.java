@@ -1,9 +1,7 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
@@ -15,10 +13,9 @@ import java.util.Optional;
 
 /** Applies changes to the list of an extent's mirrors (protocol.md, "Moving mirrors"). */
 final class MirrorChanges {
-
     private MirrorChanges() {}
 
-    static ApplyResult planned(Tables tables, Event.MirrorsPlanned e) {
+    static Outcome planned(Tables tables, Event.MirrorsPlanned e) {
         Optional<ExtentRow> found =
                 tables.extents().get(e.extent()).filter(r -> r.planVersion() == e.planVersion());
         // An in-sync mirror is never dropped: it may be the last with an acknowledged write
@@ -46,7 +43,7 @@ final class MirrorChanges {
         }
         tables.extents()
                 .put(row.id(), row.withPlan(e.mirrors(), e.retiring(), row.planVersion() + 1));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** Places a new mirror of an extent of this size. */

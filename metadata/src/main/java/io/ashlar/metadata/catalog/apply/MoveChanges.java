@@ -1,8 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
@@ -14,10 +12,9 @@ import java.util.Optional;
 
 /** Applies the start of moves, the draining of devices, and the balancer's switch. */
 final class MoveChanges {
-
     private MoveChanges() {}
 
-    static ApplyResult started(Tables tables, Event.MovesStarted e) {
+    static Outcome started(Tables tables, Event.MovesStarted e) {
         if (!tables.cluster().next().equals(e.expected())
                 || !Views.allDevicesExist(
                         tables, e.starts().stream().map(Event.MovesStarted.Start::added).toList())
@@ -45,20 +42,20 @@ final class MoveChanges {
                                             start.bytes())));
         }
         tables.putCluster(tables.cluster().withNext(e.expected().after(e.starts().size())));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult draining(Tables tables, Event.DeviceDraining e) {
+    static Outcome draining(Tables tables, Event.DeviceDraining e) {
         Optional<DeviceRow> row = tables.devices().get(e.device());
         if (row.isEmpty()) {
             return new Stale("device " + e.device() + " was removed");
         }
         tables.devices().put(e.device(), row.get().withDraining(e.draining()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult switched(Tables tables, Event.BalancerSwitched e) {
+    static Outcome switched(Tables tables, Event.BalancerSwitched e) {
         tables.putCluster(tables.cluster().withBalancerEnabled(e.enabled()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

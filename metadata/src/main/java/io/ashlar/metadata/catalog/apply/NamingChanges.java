@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
@@ -18,21 +18,20 @@ import java.util.function.Predicate;
 
 /** Applies the events that change a volume's name or labels. */
 final class NamingChanges {
-
     private NamingChanges() {}
 
-    static ApplyResult renamed(Tables tables, Event.VolumeRenamed e) {
+    static Outcome renamed(Tables tables, Event.VolumeRenamed e) {
         return rename(tables, e, volume -> RenameRule.user(tables, volume).isPresent());
     }
 
-    static ApplyResult renamed(Tables tables, Event.ReplicaRenamed e) {
+    static Outcome renamed(Tables tables, Event.ReplicaRenamed e) {
         return rename(
                 tables,
                 new Event.VolumeRenamed(e.volume(), e.from(), e.to(), true),
                 volume -> !ReplicationRule.isBetweenTransfers(tables, volume.id()));
     }
 
-    private static ApplyResult rename(
+    private static Outcome rename(
             Tables tables, Event.VolumeRenamed e, Predicate<VolumeRow> inUse) {
         Optional<VolumeRow> row =
                 tables.volumes().get(e.volume()).filter(v -> v.live() && v.name().equals(e.from()));
@@ -54,7 +53,7 @@ final class NamingChanges {
         return put(tables, volume.withNames(e.to(), former).asOutgrown());
     }
 
-    static ApplyResult labelled(Tables tables, Event.VolumeLabelled e) {
+    static Outcome labelled(Tables tables, Event.VolumeLabelled e) {
         return tables.volumes()
                 .get(e.volume())
                 .filter(v -> v.live() && v.labels().equals(e.expected()))
@@ -68,7 +67,7 @@ final class NamingChanges {
                         new Stale("volume " + e.volume() + " is gone, or was labelled meanwhile"));
     }
 
-    private static ApplyResult put(Tables tables, VolumeRow volume) {
+    private static Outcome put(Tables tables, VolumeRow volume) {
         tables.volumes().put(volume.id(), volume);
         return new Applied(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
     }

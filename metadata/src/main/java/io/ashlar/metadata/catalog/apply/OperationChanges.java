@@ -2,8 +2,8 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.OperationRow;
@@ -17,10 +17,9 @@ import java.util.Optional;
 
 /** Applies the events of long operations, and bounds their table. */
 final class OperationChanges {
-
     private OperationChanges() {}
 
-    static ApplyResult started(Tables tables, Event.OperationStarted e) {
+    static Outcome started(Tables tables, Event.OperationStarted e) {
         OperationRow row = e.operation().row();
         long now = row.updatedAtMillis();
         boolean isNext =
@@ -58,7 +57,7 @@ final class OperationChanges {
         }
     }
 
-    static ApplyResult updated(Tables tables, Event.OperationUpdated e) {
+    static Outcome updated(Tables tables, Event.OperationUpdated e) {
         Optional<StoredOperation> found = OperationRule.running(tables, e.attempt(), e.atMillis());
         if (found.isEmpty()) {
             return new Stale(e.attempt() + " has ended");
@@ -70,17 +69,17 @@ final class OperationChanges {
                         : e.error();
         OperationRow row = before.updated(e.state(), e.progress(), e.result(), error, e.atMillis());
         tables.operations().put(found.get().key(), found.get().with(row));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult cancelled(Tables tables, Event.OperationCancelled e) {
+    static Outcome cancelled(Tables tables, Event.OperationCancelled e) {
         Optional<StoredOperation> found = OperationRule.running(tables, e.attempt(), e.atMillis());
         if (found.isEmpty()) {
             return new Stale(e.attempt() + " has ended");
         }
         tables.operations()
                 .put(found.get().key(), found.get().with(found.get().row().asCancelling()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** Removes the operations of a revoked token, which fences those that run. */

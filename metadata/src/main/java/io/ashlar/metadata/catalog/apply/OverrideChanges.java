@@ -1,8 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
@@ -18,10 +16,9 @@ import java.util.Optional;
  * guarantee P6).
  */
 final class OverrideChanges {
-
     private OverrideChanges() {}
 
-    static ApplyResult overridden(Tables tables, Event.Overridden e) {
+    static Outcome overridden(Tables tables, Event.Overridden e) {
         OverrideRecord made = e.made();
         Optional<VolumeRow> volume =
                 tables.volumes().get(e.volume()).filter(v -> v.lease().equals(e.expected()));
@@ -42,6 +39,6 @@ final class OverrideChanges {
         tables.volumes().put(e.volume(), volume.get().withLease(next));
         tables.extents().put(e.extent(), extent.get().withOverride(made));
         IdleChanges.forget(tables, e.extent());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

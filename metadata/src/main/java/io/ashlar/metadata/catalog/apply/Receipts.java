@@ -13,7 +13,6 @@ import java.util.Map;
  * rows by key, because a scan would have to skip the tombstones of the evicted ones.
  */
 public final class Receipts {
-
     /** The maximum number of receipts of a token. */
     public static final int MAX_PER_TOKEN = 100_000;
 

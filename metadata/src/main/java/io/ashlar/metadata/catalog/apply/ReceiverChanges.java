@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.ReceiverRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ReceiverRow;
@@ -12,26 +11,23 @@ import java.util.function.Consumer;
 
 /** Applies the events of receivers of notifications. */
 final class ReceiverChanges {
-
-    private static final ApplyResult DONE = new ApplyResult.Applied(new Answer.Done());
-
     private ReceiverChanges() {}
 
-    static ApplyResult added(Tables tables, Event.ReceiverAdded e) {
+    static Outcome added(Tables tables, Event.ReceiverAdded e) {
         Optional<String> obstacle = ReceiverRule.obstacleToAdding(tables, e.row().name());
         if (obstacle.isPresent()) {
-            return new ApplyResult.Stale(obstacle.get());
+            return new Outcome.Stale(obstacle.get());
         }
         tables.table(Schema.RECEIVERS).put(e.row().name(), e.row());
-        return DONE;
+        return Outcome.DONE;
     }
 
-    static ApplyResult removed(Tables tables, Event.ReceiverRemoved e) {
+    static Outcome removed(Tables tables, Event.ReceiverRemoved e) {
         return change(
                 tables, e.name(), e.id(), _ -> tables.table(Schema.RECEIVERS).remove(e.name()));
     }
 
-    static ApplyResult testRequested(Tables tables, Event.ReceiverTestRequested e) {
+    static Outcome testRequested(Tables tables, Event.ReceiverTestRequested e) {
         return change(
                 tables,
                 e.name(),
@@ -39,7 +35,7 @@ final class ReceiverChanges {
                 row -> tables.table(Schema.RECEIVERS).put(e.name(), row.withTestRequested()));
     }
 
-    static ApplyResult delivered(Tables tables, Event.DeliveryRecorded e) {
+    static Outcome delivered(Tables tables, Event.DeliveryRecorded e) {
         return change(
                 tables,
                 e.name(),
@@ -47,10 +43,12 @@ final class ReceiverChanges {
                 row -> tables.table(Schema.RECEIVERS).put(e.name(), row.with(e.delivery())));
     }
 
-    private static ApplyResult change(
+    private static Outcome change(
             Tables tables, String name, UUID id, Consumer<ReceiverRow> change) {
         Optional<ReceiverRow> row = ReceiverRule.find(tables, name, id);
         row.ifPresent(change);
-        return row.isPresent() ? DONE : new ApplyResult.Stale("receiver " + name + " was removed");
+        return row.isPresent()
+                ? Outcome.DONE
+                : new Outcome.Stale("receiver " + name + " was removed");
     }
 }

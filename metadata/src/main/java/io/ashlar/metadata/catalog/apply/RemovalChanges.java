@@ -1,11 +1,9 @@
 package io.ashlar.metadata.catalog.apply;
 
-import static io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import static io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import static io.ashlar.metadata.catalog.apply.Outcome.Stale;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
@@ -21,10 +19,9 @@ import java.util.Optional;
 
 /** Applies the permanent removal of servers and devices. */
 final class RemovalChanges {
-
     private RemovalChanges() {}
 
-    static ApplyResult server(Tables tables, Event.ServerRemoved e) {
+    static Outcome server(Tables tables, Event.ServerRemoved e) {
         List<DeviceRow> devices = Views.devicesOf(tables, e.server()).toList();
         if (tables.servers()
                         .get(e.server())
@@ -49,10 +46,10 @@ final class RemovalChanges {
         devices.forEach(device -> forget(tables, device.id()));
         tables.servers().remove(e.server());
         IdleChanges.forget(tables, e.server());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult device(Tables tables, Event.DeviceRemoved e) {
+    static Outcome device(Tables tables, Event.DeviceRemoved e) {
         if (Views.deviceOnServer(tables, e.device(), e.server())
                         .filter(row -> row.state() == DeviceState.FAILED)
                         .isEmpty()
@@ -60,7 +57,7 @@ final class RemovalChanges {
             return new Stale("device " + e.device() + " is back, or mirrors are placed there");
         }
         forget(tables, e.device());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     private static void forget(Tables tables, DeviceId device) {

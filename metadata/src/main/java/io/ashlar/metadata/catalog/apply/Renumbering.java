@@ -21,7 +21,6 @@ import java.util.List;
  * applied. The ids of objects that already existed when the event was built are not changed.
  */
 public final class Renumbering {
-
     private final Counters planned;
     private final Counters now;
 

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -34,35 +33,33 @@ import java.util.stream.Stream;
  * publications, snapshots and reservations.
  */
 final class ReplicationChanges {
-    private static final ApplyResult DONE = new ApplyResult.Applied(new Answer.Done());
-
     private ReplicationChanges() {}
 
-    static ApplyResult remote(Tables tables, Event.RemoteChanged e) {
+    static Outcome remote(Tables tables, Event.RemoteChanged e) {
         Table<String, RemoteRow> remotes = tables.table(Schema.REMOTES);
         if (!remotes.get(e.name()).equals(e.expected())) {
-            return new ApplyResult.Stale("remote '" + e.name() + "' changed");
+            return new Outcome.Stale("remote '" + e.name() + "' changed");
         }
         e.next().ifPresentOrElse(row -> remotes.put(e.name(), row), () -> remotes.remove(e.name()));
-        return DONE;
+        return Outcome.DONE;
     }
 
-    static ApplyResult changed(Tables tables, Event.ReplicationChanged e) {
+    static Outcome changed(Tables tables, Event.ReplicationChanged e) {
         return put(tables, e.row(), e.losses(), e.row().state().forced());
     }
 
-    static ApplyResult revised(Tables tables, Event.ReplicationRevised e) {
+    static Outcome revised(Tables tables, Event.ReplicationRevised e) {
         return put(tables, e.row(), e.losses(), /* promotionKeepsPoints= */ true);
     }
 
-    private static ApplyResult put(
+    private static Outcome put(
             Tables tables, ReplicationRow row, long losses, boolean promotionKeepsPoints) {
         Optional<ReplicationRow> before = tables.table(Schema.REPLICATIONS).get(row.name());
         if (!before.map(old -> old.id().equals(row.id()) && old.version() + 1 == row.version())
                         .orElse(row.version() == 0)
                 || ReplicationRule.obstacle(tables, before, row).isPresent()
                 || ReplicationRule.losses(tables, row) != losses) {
-            return new ApplyResult.Stale(
+            return new Outcome.Stale(
                     "replication group '" + row.name() + "' or its volumes changed");
         }
         ReplicationState old =
@@ -102,7 +99,7 @@ final class ReplicationChanges {
                                                         point.id() == 0
                                                                 ? request(tables, row, point)
                                                                 : point))));
-        return DONE;
+        return Outcome.DONE;
     }
 
     /**
@@ -229,13 +226,13 @@ final class ReplicationChanges {
         return point;
     }
 
-    static ApplyResult deleted(Tables tables, Event.ReplicationDeleted e) {
+    static Outcome deleted(Tables tables, Event.ReplicationDeleted e) {
         Optional<ReplicationRow> found =
                 tables.table(Schema.REPLICATIONS)
                         .get(e.name())
                         .filter(row -> row.id().equals(e.id()) && row.version() == e.version());
         if (found.isEmpty()) {
-            return new ApplyResult.Stale("replication group '" + e.name() + "' changed");
+            return new Outcome.Stale("replication group '" + e.name() + "' changed");
         }
         ReplicationRow row = found.get();
         release(tables, row, List.of());
@@ -253,15 +250,15 @@ final class ReplicationChanges {
                                     tables.volumes().require(id),
                                     /* keepSnapshots= */ true));
         }
-        return DONE;
+        return Outcome.DONE;
     }
 
-    static ApplyResult peerSettings(Tables tables, Event.PeerSettingsRecorded e) {
+    static Outcome peerSettings(Tables tables, Event.PeerSettingsRecorded e) {
         Table<String, ReplicationRow> groups = tables.table(Schema.REPLICATIONS);
         Optional<ReplicationRow> found =
                 groups.get(e.name()).filter(row -> row.id().equals(e.id()));
         if (found.isEmpty()) {
-            return new ApplyResult.Stale("replication group '" + e.name() + "' was deleted");
+            return new Outcome.Stale("replication group '" + e.name() + "' was deleted");
         }
         tables.table(Schema.PEER_SETTINGS).put(e.name(), e.settings());
         found.filter(row -> row.state().role().offers())
@@ -272,19 +269,19 @@ final class ReplicationChanges {
                                         row.settings().with(e.every(), Optional.empty()),
                                         row.state(),
                                         row.status())));
-        return DONE;
+        return Outcome.DONE;
     }
 
-    static ApplyResult idle(Tables tables, Event.IdleRecorded e) {
+    static Outcome idle(Tables tables, Event.IdleRecorded e) {
         Optional<ReplicatedVolume> entry = tables.table(Schema.REPLICATED).get(e.volume());
         if (entry.isEmpty()) {
-            return new ApplyResult.Stale("volume " + e.volume() + " is no longer replicated");
+            return new Outcome.Stale("volume " + e.volume() + " is no longer replicated");
         }
         tables.table(Schema.REPLICATED)
                 .put(
                         e.volume(),
                         new ReplicatedVolume(
                                 entry.get().group(), entry.get().fencedIn(), e.epoch(), e.seqs()));
-        return DONE;
+        return Outcome.DONE;
     }
 }

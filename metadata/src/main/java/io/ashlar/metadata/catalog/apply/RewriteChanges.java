@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Publications;
@@ -16,10 +16,9 @@ import java.util.Optional;
 
 /** Applies the events of rewrites. A rewrite's row, publication and label change together. */
 final class RewriteChanges {
-
     private RewriteChanges() {}
 
-    static ApplyResult started(Tables tables, Event.RewriteStarted e) {
+    static Outcome started(Tables tables, Event.RewriteStarted e) {
         Optional<VolumeRow> found =
                 tables.volumes()
                         .get(e.row().volume())
@@ -50,7 +49,7 @@ final class RewriteChanges {
         countChange(tables, volume);
     }
 
-    static ApplyResult updated(Tables tables, Event.RewriteUpdated e) {
+    static Outcome updated(Tables tables, Event.RewriteUpdated e) {
         Optional<RewriteRow> row =
                 RewriteRule.current(tables, e.volume(), e.attempt())
                         .filter(before -> before.progress().version() < e.progress().version())
@@ -60,10 +59,10 @@ final class RewriteChanges {
             return new Stale("the rewrite of volume " + e.volume() + " or its snapshots changed");
         }
         tables.rewrites().put(e.volume(), row.get().updated(e.progress(), e.atMillis()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult ended(Tables tables, Event.RewriteEnded e) {
+    static Outcome ended(Tables tables, Event.RewriteEnded e) {
         Optional<RewriteRow> row = RewriteRule.current(tables, e.volume(), e.attempt());
         if (row.isEmpty()) {
             return new Stale("the rewrite of volume " + e.volume() + " changed");
@@ -73,7 +72,7 @@ final class RewriteChanges {
             tables.requests().put(row.get().id(), e.volume());
         }
         remove(tables, tables.volumes().require(e.volume()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** Removes a volume's rewrite, if it has one, and returns the volume's row after that. */

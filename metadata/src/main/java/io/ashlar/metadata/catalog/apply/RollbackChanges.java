@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.RollbackRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentFlush;
@@ -21,15 +20,15 @@ import java.util.TreeSet;
 final class RollbackChanges {
     private RollbackChanges() {}
 
-    static ApplyResult flushed(Tables tables, Event.FlushesRecorded e) {
+    static Outcome flushed(Tables tables, Event.FlushesRecorded e) {
         for (ExtentFlush flush : e.flushes()) {
             RollbackRule.advanced(tables, flush)
                     .ifPresent(row -> tables.extents().put(row.id(), row));
         }
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult rolledBack(Tables tables, Event.MirrorsRolledBack e) {
+    static Outcome rolledBack(Tables tables, Event.MirrorsRolledBack e) {
         Set<VolumeId> volumes = new TreeSet<>();
         for (InSyncMirror mirror : e.mirrors()) {
             RollbackRule.extentOf(tables, e.device(), mirror)
@@ -46,6 +45,6 @@ final class RollbackChanges {
                             volume.withLease(
                                     new Lease(volume.lease().epoch() + 1, Optional.empty())));
         }
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

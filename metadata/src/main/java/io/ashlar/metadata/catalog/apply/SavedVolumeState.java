@@ -22,7 +22,6 @@ import java.util.Optional;
  * periodic task works on it, and puts them back when it is undeleted.
  */
 final class SavedVolumeState {
-
     private SavedVolumeState() {}
 
     static DeletedVolume.Saved remove(Tables tables, VolumeRow volume) {

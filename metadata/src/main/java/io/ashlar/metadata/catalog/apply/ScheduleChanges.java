@@ -1,9 +1,8 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.CalendarRule;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
@@ -23,10 +22,9 @@ import java.util.Optional;
 
 /** Writes and removes schedules of all kinds, and applies the runs of snapshot schedules. */
 final class ScheduleChanges {
-
     private ScheduleChanges() {}
 
-    static ApplyResult set(Tables tables, Event.ScheduleSet e) {
+    static Outcome set(Tables tables, Event.ScheduleSet e) {
         Schedule schedule = e.schedule();
         Optional<Schedule> before = VolumeSchedules.find(tables, schedule.id());
         // The kinds differ here, and stored logs must be applied as they were first.
@@ -96,7 +94,7 @@ final class ScheduleChanges {
         }
     }
 
-    static ApplyResult removed(Tables tables, Event.ScheduleRemoved e) {
+    static Outcome removed(Tables tables, Event.ScheduleRemoved e) {
         if (tables.schedules().get(e.schedule()).isEmpty()) {
             return new Stale("schedule " + e.schedule() + " is gone");
         }
@@ -115,7 +113,7 @@ final class ScheduleChanges {
                 }
             }
         }
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** Removes a schedule of any kind, if it exists. */
@@ -125,7 +123,7 @@ final class ScheduleChanges {
         CalendarRule.set(tables, id, Optional.empty());
     }
 
-    static ApplyResult fired(Tables tables, Event.ScheduleFired e) {
+    static Outcome fired(Tables tables, Event.ScheduleFired e) {
         Optional<ScheduleRow> schedule =
                 tables.schedules().get(e.schedule()).filter(row -> row.lastMillis() != e.moment());
         if (schedule.isEmpty() || !SnapshotChanges.fit(tables, e.expected(), e.snapshots())) {
@@ -136,20 +134,20 @@ final class ScheduleChanges {
         }
         tables.schedules().put(e.schedule(), schedule.get().at(e.moment()));
         SnapshotChanges.put(tables, e.snapshots());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult failed(Tables tables, Event.ScheduleFailed e) {
+    static Outcome failed(Tables tables, Event.ScheduleFailed e) {
         Optional<ScheduleRow> schedule =
                 tables.schedules().get(e.schedule()).filter(row -> row.lastMillis() != e.moment());
         if (schedule.isEmpty()) {
             return new Stale("schedule " + e.schedule() + " changed");
         }
         tables.schedules().put(e.schedule(), schedule.get().at(e.moment()).with(e.reason()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult expired(Tables tables, Event.SnapshotExpired e) {
+    static Outcome expired(Tables tables, Event.SnapshotExpired e) {
         Optional<SnapshotRow> row =
                 Views.snapshot(tables, e.volume(), e.snapshot())
                         .filter(snapshot -> snapshot.schedule() != 0 && !snapshot.deleted());
@@ -158,7 +156,7 @@ final class ScheduleChanges {
                     "snapshot " + e.snapshot() + " is deleted, or was not created by a schedule");
         }
         CloneReferences.delete(tables, row.get());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** Records the result of a schedule's last snapshots. An empty reason means success. */

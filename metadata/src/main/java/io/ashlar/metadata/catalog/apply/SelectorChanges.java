@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
@@ -18,35 +17,32 @@ import java.util.Optional;
 
 /** Applies the events of selectors. None of them deletes a backup, or a snapshot that is kept. */
 final class SelectorChanges {
-
-    private static final ApplyResult DONE = new ApplyResult.Applied(new Answer.Done());
-
     private SelectorChanges() {}
 
-    static ApplyResult set(Tables tables, Event.SelectorSet e) {
+    static Outcome set(Tables tables, Event.SelectorSet e) {
         Optional<SelectorRow> before = SelectorRule.find(tables, e.labels(), e.settings());
         if (before.isEmpty()
                 && tables.table(Schema.SELECTORS).rows().size() >= SelectorRow.MAX_SELECTORS) {
-            return new ApplyResult.Stale("another selector was created meanwhile");
+            return new Outcome.Stale("another selector was created meanwhile");
         }
         long id = before.map(SelectorRow::id).orElseGet(() -> allocateId(tables));
         tables.table(Schema.SELECTORS).put(id, new SelectorRow(id, e.labels(), e.settings()));
         SelectorQueue.restartScan(tables);
-        return DONE;
+        return Outcome.DONE;
     }
 
-    static ApplyResult removed(Tables tables, Event.SelectorRemoved e) {
+    static Outcome removed(Tables tables, Event.SelectorRemoved e) {
         if (tables.table(Schema.SELECTORS).get(e.id()).isEmpty()) {
-            return new ApplyResult.Stale("selector " + e.id() + " is gone");
+            return new Outcome.Stale("selector " + e.id() + " is gone");
         }
         tables.table(Schema.SELECTORS).remove(e.id());
         SelectorQueue.restartScan(tables);
-        return DONE;
+        return Outcome.DONE;
     }
 
-    static ApplyResult applied(Tables tables, Event.SelectorsApplied e) {
+    static Outcome applied(Tables tables, Event.SelectorsApplied e) {
         if (e.revision() != SelectorQueue.revision(tables)) {
-            return new ApplyResult.Stale("the selectors were changed or applied meanwhile");
+            return new Outcome.Stale("the selectors were changed or applied meanwhile");
         }
         for (Event.SelectorsApplied.Change change : e.changes()) {
             if (JobRule.isAlive(tables, change.volume())
@@ -55,7 +51,7 @@ final class SelectorChanges {
             }
         }
         SelectorQueue.advance(tables, e.scanPosition());
-        return DONE;
+        return Outcome.DONE;
     }
 
     private static void apply(Tables tables, Event.SelectorsApplied.Change change, long atMillis) {

@@ -2,8 +2,8 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.catalog.rules.NvmeSlots;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -23,10 +23,9 @@ import java.util.OptionalLong;
  * coordinator's knowledge (hazard H3 in protocol.md).
  */
 final class ServerChanges {
-
     private ServerChanges() {}
 
-    static ApplyResult registered(Tables tables, Event.ServerRegistered e) {
+    static Outcome registered(Tables tables, Event.ServerRegistered e) {
         ServerRow next = e.server();
         Optional<ServerRow> known = tables.servers().get(next.id());
         OptionalLong nonce =
@@ -57,7 +56,7 @@ final class ServerChanges {
         return new Applied(new Answer.Registered(tables.cluster().id().orElseThrow()));
     }
 
-    static ApplyResult nvmeAdvertised(Tables tables, Event.NvmeAdvertised e) {
+    static Outcome nvmeAdvertised(Tables tables, Event.NvmeAdvertised e) {
         ServerId id = e.process().server();
         Optional<ServerRow> row =
                 tables.servers().get(id).filter(r -> r.nonce() == e.process().nonce());
@@ -77,47 +76,47 @@ final class ServerChanges {
             port = Optional.of(new NvmePort(e.address().get(), slot.getAsInt()));
         }
         tables.servers().put(id, row.get().withNvme(port));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult slow(Tables tables, Event.DeviceSlowChanged e) {
+    static Outcome slow(Tables tables, Event.DeviceSlowChanged e) {
         Optional<DeviceRow> row =
                 tables.devices().get(e.device()).filter(d -> d.slow() != e.slow());
         if (row.isEmpty()) {
             return new Stale("device " + e.device() + " was changed or removed meanwhile");
         }
         tables.devices().put(e.device(), row.get().withSlow(e.slow()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult reported(Tables tables, Event.DeviceReported e) {
+    static Outcome reported(Tables tables, Event.DeviceReported e) {
         Optional<DeviceRow> row = Views.deviceOnServer(tables, e.device(), e.server());
         if (row.isEmpty()) {
             return new Stale("device " + e.device() + " is not on " + e.server());
         }
         tables.devices().put(e.device(), row.get().withState(e.state()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult classSet(Tables tables, Event.DeviceClassSet e) {
+    static Outcome classSet(Tables tables, Event.DeviceClassSet e) {
         Optional<DeviceRow> row = Views.deviceOnServer(tables, e.device(), e.server());
         if (row.isEmpty()) {
             return new Stale("device " + e.device() + " is not on " + e.server());
         }
         tables.devices().put(e.device(), row.get().assigned(e.deviceClass(), e.source()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult draining(Tables tables, Event.ServerDraining e) {
+    static Outcome draining(Tables tables, Event.ServerDraining e) {
         Optional<ServerRow> row = tables.servers().get(e.server());
         if (row.isEmpty()) {
             return new Stale("server " + e.server() + " is not registered");
         }
         tables.servers().put(e.server(), row.get().withDraining(e.draining()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult maintenance(Tables tables, Event.MaintenanceChanged e) {
+    static Outcome maintenance(Tables tables, Event.MaintenanceChanged e) {
         Optional<ServerRow> row =
                 tables.servers().get(e.server()).filter(r -> r.maintenance().equals(e.expected()));
         if (row.isEmpty()) {
@@ -129,18 +128,18 @@ final class ServerChanges {
             return new Stale("another server entered maintenance mode meanwhile");
         }
         tables.servers().put(e.server(), next);
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult expired(Tables tables, Event.ServerExpired e) {
+    static Outcome expired(Tables tables, Event.ServerExpired e) {
         return changeState(tables, e.server(), e.nonce(), ServerState.ALIVE, ServerState.EXPIRED);
     }
 
-    static ApplyResult returned(Tables tables, Event.ServerReturned e) {
+    static Outcome returned(Tables tables, Event.ServerReturned e) {
         return changeState(tables, e.server(), e.nonce(), ServerState.EXPIRED, ServerState.ALIVE);
     }
 
-    private static ApplyResult changeState(
+    private static Outcome changeState(
             Tables tables, ServerId id, long nonce, ServerState from, ServerState to) {
         Optional<ServerRow> row =
                 tables.servers().get(id).filter(r -> r.nonce() == nonce && r.state() == from);
@@ -148,6 +147,6 @@ final class ServerChanges {
             return new Stale("server " + id + " is not " + from + " with that nonce");
         }
         tables.servers().put(id, row.get().withState(to));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

@@ -2,8 +2,8 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -16,18 +16,17 @@ import java.util.Optional;
 
 /** Applies the events that write a volume's row of settings. */
 final class SettingsChanges {
-
     private SettingsChanges() {}
 
-    static ApplyResult created(Tables tables, Event.CreatedWithSettings e) {
-        ApplyResult result = VolumeChanges.created(tables, e.creation());
+    static Outcome created(Tables tables, Event.CreatedWithSettings e) {
+        Outcome result = VolumeChanges.created(tables, e.creation());
         if (result instanceof Applied) {
             put(tables, e.creation().volume().id(), e.settings());
         }
         return result;
     }
 
-    static ApplyResult changed(Tables tables, Event.VolumeSettingsChanged e) {
+    static Outcome changed(Tables tables, Event.VolumeSettingsChanged e) {
         VolumeId id = e.policy().volume();
         Optional<VolumeRow> volume =
                 tables.volumes()

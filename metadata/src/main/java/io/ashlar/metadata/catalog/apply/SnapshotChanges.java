@@ -2,8 +2,8 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -20,10 +20,9 @@ import java.util.Optional;
 
 /** Applies the events that record that a snapshot was requested, taken or deleted. */
 final class SnapshotChanges {
-
     private SnapshotChanges() {}
 
-    static ApplyResult planned(Tables tables, Event.SnapshotsPlanned e) {
+    static Outcome planned(Tables tables, Event.SnapshotsPlanned e) {
         if (tables.requests().get(e.request()).isPresent()
                 || !fit(tables, e.expected(), e.snapshots())) {
             return new Stale("the id counters or a volume changed");
@@ -64,7 +63,7 @@ final class SnapshotChanges {
                 .isPresent();
     }
 
-    static ApplyResult taken(Tables tables, Event.SnapshotTaken e) {
+    static Outcome taken(Tables tables, Event.SnapshotTaken e) {
         Optional<SnapshotRow> row =
                 tables.volumes()
                         .get(e.volume())
@@ -84,19 +83,19 @@ final class SnapshotChanges {
             tables.planned().remove(e.snapshot());
             ScheduleChanges.recordResult(tables, cut, "");
         }
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult deleted(Tables tables, Event.SnapshotDeleted e) {
+    static Outcome deleted(Tables tables, Event.SnapshotDeleted e) {
         Optional<SnapshotRow> row = Views.snapshot(tables, e.volume(), e.snapshot());
         if (row.filter(snapshot -> !snapshot.deleted()).isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " is gone");
         }
         CloneReferences.delete(tables, row.get());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult published(Tables tables, Event.SnapshotPublished e) {
+    static Outcome published(Tables tables, Event.SnapshotPublished e) {
         Optional<SnapshotRow> row =
                 Views.snapshot(tables, e.volume(), e.snapshot())
                         .filter(s -> !s.deleted())
@@ -108,7 +107,7 @@ final class SnapshotChanges {
         return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
     }
 
-    static ApplyResult labelled(Tables tables, Event.SnapshotLabelled e) {
+    static Outcome labelled(Tables tables, Event.SnapshotLabelled e) {
         SnapshotKey key = e.next().snapshot();
         if (tables.snapshots().get(key).filter(row -> !row.deleted()).isEmpty()
                 || !Views.labels(tables, key).equals(e.expected())) {
@@ -119,7 +118,7 @@ final class SnapshotChanges {
         } else {
             tables.table(Schema.SNAPSHOT_LABELS).put(key, e.next());
         }
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** Removes snapshot rows, and records their removal. */

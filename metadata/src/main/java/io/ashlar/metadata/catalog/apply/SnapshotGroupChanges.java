@@ -1,8 +1,7 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.SnapshotGroup;
@@ -18,10 +17,9 @@ import java.util.Optional;
  * yet taken.
  */
 final class SnapshotGroupChanges {
-
     private SnapshotGroupChanges() {}
 
-    static ApplyResult advanced(Tables tables, Event.SnapshotAdvanced e) {
+    static Outcome advanced(Tables tables, Event.SnapshotAdvanced e) {
         Optional<SnapshotRow> row =
                 SnapshotGroups.planned(tables, e.volume(), e.snapshot())
                         .filter(planned -> planned.group().isPresent())
@@ -50,13 +48,13 @@ final class SnapshotGroupChanges {
         }
     }
 
-    static ApplyResult givenUp(Tables tables, Event.SnapshotGivenUp e) {
+    static Outcome givenUp(Tables tables, Event.SnapshotGivenUp e) {
         Optional<SnapshotRow> row = SnapshotGroups.planned(tables, e.volume(), e.snapshot());
         if (row.isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " is not planned any more");
         }
         ScheduleChanges.recordResult(tables, row.get(), e.reason());
         CloneReferences.delete(tables, row.get());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

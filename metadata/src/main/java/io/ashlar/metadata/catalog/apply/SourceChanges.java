@@ -2,8 +2,8 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Origin;
@@ -17,11 +17,10 @@ import java.util.Optional;
 
 /** Applies the events of external sources. */
 final class SourceChanges {
-
     private SourceChanges() {}
 
     /** Gives a volume its source, if {@code creation} has just created it. */
-    static ApplyResult created(Tables tables, SourceRow row, ApplyResult creation) {
+    static Outcome created(Tables tables, SourceRow row, Outcome creation) {
         if (!(creation instanceof Applied(Answer.Volume(VolumeView view)))) {
             return creation;
         }
@@ -31,7 +30,7 @@ final class SourceChanges {
         return new Applied(new Answer.Volume(Views.ofNew(tables, id)));
     }
 
-    static ApplyResult changed(Tables tables, Event.SourceChanged e) {
+    static Outcome changed(Tables tables, Event.SourceChanged e) {
         Table<VolumeId, SourceRow> sources = tables.table(Schema.SOURCES);
         if (sources.get(e.volume()).filter(row -> row.version() == e.version()).isEmpty()) {
             return new Stale("the source of volume " + e.volume() + " has changed");
@@ -39,16 +38,16 @@ final class SourceChanges {
         e.next()
                 .ifPresentOrElse(
                         next -> sources.put(e.volume(), next), () -> sources.remove(e.volume()));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** The coordinator learns of this as of a change of size, and starts a new epoch. */
-    static ApplyResult abandoned(Tables tables, Event.SourceAbandoned e) {
+    static Outcome abandoned(Tables tables, Event.SourceAbandoned e) {
         Optional<VolumeRow> volume = tables.volumes().get(e.volume()).filter(VolumeRow::hasSource);
         if (volume.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone or has no source");
         }
         tables.volumes().put(e.volume(), volume.get().withOrigin(Optional.empty()).asOutgrown());
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.StoreRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.Schema;
@@ -11,25 +10,25 @@ import java.util.Optional;
 final class StoreChanges {
     private StoreChanges() {}
 
-    static ApplyResult set(Tables tables, Event.StoreSet e) {
+    static Outcome set(Tables tables, Event.StoreSet e) {
         Optional<String> obstacle = StoreRule.obstacleToSetting(tables, e.row());
         if (obstacle.isPresent()) {
-            return new ApplyResult.Stale(obstacle.get());
+            return new Outcome.Stale(obstacle.get());
         }
         tables.table(Schema.STORES).put(e.row().name(), e.row());
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    static ApplyResult removed(Tables tables, Event.StoreRemoved e) {
+    static Outcome removed(Tables tables, Event.StoreRemoved e) {
         if (tables.table(Schema.STORES)
                 .get(e.name())
                 .filter(row ->
                         row.keyId().equals(e.keyId())
                                 && StoreRule.obstacleToRemoval(tables, row).isEmpty())
                 .isEmpty()) {
-            return new ApplyResult.Stale("store " + e.name() + " has changed, or is in use");
+            return new Outcome.Stale("store " + e.name() + " has changed, or is in use");
         }
         tables.table(Schema.STORES).remove(e.name());
-        return new ApplyResult.Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 }

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RequestResults;
@@ -22,10 +22,9 @@ import java.util.function.Supplier;
  * Applies the events that create, renew or revoke an API token, and the changes made with a token.
  */
 final class TokenChanges {
-
     private TokenChanges() {}
 
-    static ApplyResult created(Tables tables, Event.TokenCreated e) {
+    static Outcome created(Tables tables, Event.TokenCreated e) {
         List<TokenRow> all = tables.tokens().rows();
         if (all.size() >= TokenRow.MAX_TOKENS
                 || all.stream()
@@ -44,7 +43,7 @@ final class TokenChanges {
         return new Applied(TokenRule.answer(tables, List.of(token), token.createdAtMillis()));
     }
 
-    static ApplyResult renewed(Tables tables, Event.TokenRenewed e) {
+    static Outcome renewed(Tables tables, Event.TokenRenewed e) {
         Optional<TokenRow> token =
                 tables.tokens().get(e.token()).map(row -> row.renewedAt(e.atMillis()));
         if (token.isEmpty()) {
@@ -54,7 +53,7 @@ final class TokenChanges {
         return new Applied(TokenRule.answer(tables, List.of(token.get()), e.atMillis()));
     }
 
-    static ApplyResult revoked(Tables tables, Event.TokenRevoked e) {
+    static Outcome revoked(Tables tables, Event.TokenRevoked e) {
         Optional<TokenRow> token = tables.tokens().get(e.token());
         if (token.isEmpty()) {
             return new Stale("token " + e.token() + " is gone");
@@ -67,18 +66,18 @@ final class TokenChanges {
         }
         OperationChanges.forget(tables, e.token());
         Receipts.sweep(tables);
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /**
      * Checks the token's preconditions, and then runs {@code change}, which applies the inner
      * event.
      */
-    static ApplyResult delegated(Tables tables, Event.Delegated e, Supplier<ApplyResult> change) {
+    static Outcome delegated(Tables tables, Event.Delegated e, Supplier<Outcome> change) {
         if (tables.tokens().get(e.token()).filter(token -> allows(tables, token, e)).isEmpty()) {
             return new Stale("token " + e.token() + " no longer allows the change, or has made it");
         }
-        ApplyResult result = change.get();
+        Outcome result = change.get();
         if (result instanceof Applied(Answer answer)) {
             e.key()
                     .ifPresent(key ->
@@ -105,9 +104,9 @@ final class TokenChanges {
                 && !StorageQuotaRule.exceededWhenApplied(tables, token, e.change());
     }
 
-    static ApplyResult recorded(Tables tables, Event.RequestRecorded e) {
+    static Outcome recorded(Tables tables, Event.RequestRecorded e) {
         return RequestResults.answer(tables, e.result())
-                .<ApplyResult>map(Applied::new)
+                .<Outcome>map(Applied::new)
                 .orElseGet(() -> new Stale("the object of a request was deleted meanwhile"));
     }
 }

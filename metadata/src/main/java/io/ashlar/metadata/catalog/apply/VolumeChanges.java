@@ -4,8 +4,8 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Applied;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -23,10 +23,9 @@ import java.util.Optional;
  * machines may use it.
  */
 final class VolumeChanges {
-
     private VolumeChanges() {}
 
-    static ApplyResult created(Tables tables, Event.VolumeCreated e) {
+    static Outcome created(Tables tables, Event.VolumeCreated e) {
         VolumeRow volume = e.volume();
         if (!tables.cluster().next().equals(e.expected())) {
             return new Stale("the id counters advanced to " + tables.cluster().next());
@@ -50,9 +49,9 @@ final class VolumeChanges {
         return new Applied(new Answer.Volume(Views.ofNew(tables, volume.id())));
     }
 
-    static ApplyResult requestsExpired(Tables tables, Event.RequestsExpired e) {
+    static Outcome requestsExpired(Tables tables, Event.RequestsExpired e) {
         e.requests().forEach(tables.requests()::remove);
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
     /** Writes the rows of a new volume, except its name, and advances the id counters. */
@@ -77,7 +76,7 @@ final class VolumeChanges {
         }
     }
 
-    static ApplyResult grown(Tables tables, Event.VolumeGrown e) {
+    static Outcome grown(Tables tables, Event.VolumeGrown e) {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
@@ -106,7 +105,7 @@ final class VolumeChanges {
         return new Applied(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
     }
 
-    static ApplyResult published(Tables tables, Event.VolumePublished e) {
+    static Outcome published(Tables tables, Event.VolumePublished e) {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
@@ -120,7 +119,7 @@ final class VolumeChanges {
         return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
     }
 
-    static ApplyResult configured(Tables tables, Event.VolumeConfigured e) {
+    static Outcome configured(Tables tables, Event.VolumeConfigured e) {
         boolean onlyKey = e.next().withKey(e.expected().key()).equals(e.expected());
         Optional<VolumeRow> row =
                 tables.volumes()

@@ -1,6 +1,6 @@
 /**
- * The leader's periodic tasks, which read the tables and return commands. Those that are frozen
- * public types, such as {@code Repairs} and {@code Schedules}, are in the parent package.
+ * The leader's periodic tasks, which read the tables and return commands. {@code Repairs}, {@code
+ * Schedules} and {@code JobScheduler} are in the parent package.
  */
 @NullMarked
 package io.ashlar.metadata.catalog.periodic;

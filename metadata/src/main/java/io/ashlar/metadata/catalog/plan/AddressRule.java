@@ -14,7 +14,6 @@ import io.ashlar.metadata.table.TablesView;
  * connect.
  */
 final class AddressRule {
-
     private AddressRule() {}
 
     /**

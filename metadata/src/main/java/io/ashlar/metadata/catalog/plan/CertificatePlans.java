@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.config.CertificateExpiry;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.CertificateRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -17,20 +16,20 @@ import java.util.List;
 final class CertificatePlans {
     private CertificatePlans() {}
 
-    static Decision report(TablesView tables, LeaderView leader, Command.ReportCertificates c) {
+    static Plan report(TablesView tables, LeaderView leader, Command.ReportCertificates c) {
         long now = leader.clockMillis();
         List<CertificateExpiry> due =
                 c.certificates().stream().filter(one -> one.due(now)).toList();
         TableView<String, CertificateRow> rows = tables.table(Schema.CERTIFICATES);
         if (due.isEmpty() && rows.get(c.daemon().key()).isEmpty()) {
-            return new Decision.Answered(new Answer.Done());
+            return Plan.DONE;
         }
         List<DaemonName> obsolete =
                 rows.rows().stream()
                         .filter(row -> !CertificateRule.applies(tables, leader, row))
                         .map(CertificateRow::daemon)
                         .toList();
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.CertificatesReported(new CertificateRow(c.daemon(), due, now), obsolete));
     }
 }

@@ -1,10 +1,8 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.config.ByteSize;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
@@ -26,15 +24,14 @@ import java.util.TreeMap;
  * into log events.
  */
 final class ClonePlans {
-
     /** The maximum depth of a clone chain. A read may have to visit every ancestor. */
     private static final int MAX_GENERATIONS = 16;
 
     private ClonePlans() {}
 
-    static Decision clone(
+    static Plan clone(
             TablesView tables, LeaderView leader, Command.CloneSnapshot c, VolumeSettings given) {
-        Optional<Decision> repeated = VolumePlans.repeated(tables, c.request(), c.name());
+        Optional<Plan> repeated = VolumePlans.repeated(tables, c.request(), c.name());
         if (repeated.isPresent()) {
             return repeated.get();
         }
@@ -71,7 +68,7 @@ final class ClonePlans {
         labels.putAll(c.labels());
         Optional.ofNullable(parent.labels().get(MissingData.LABEL))
                 .ifPresent(missing -> labels.put(MissingData.LABEL, missing));
-        Decision creation =
+        Plan creation =
                 VolumePlans.create(
                         tables,
                         leader,
@@ -91,10 +88,10 @@ final class ClonePlans {
         return SettingsPlans.addTo(creation, settings);
     }
 
-    static Decision copied(TablesView tables, Command.OriginCopied c) {
+    static Plan copied(TablesView tables, Command.OriginCopied c) {
         VolumeRow volume = LeasePlans.volume(tables, c.volume());
         if (volume.origin().isEmpty()) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         if (volume.lease().epoch() != c.epoch()) {
             throw Refusal.conflict(
@@ -114,17 +111,17 @@ final class ClonePlans {
         return new Proposed(new Event.OriginLeft(c.volume(), c.epoch()));
     }
 
-    static Decision flatten(TablesView tables, LeaderView leader, Command.FlattenVolume c) {
+    static Plan flatten(TablesView tables, LeaderView leader, Command.FlattenVolume c) {
         VolumeRow volume = VolumePlans.existing(tables, c.volume());
         if (volume.origin().isEmpty() || volume.flattening()) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         return new Proposed(new Event.FlattenRequested(c.volume()));
     }
 
-    static Decision trimmed(TablesView tables, Command.RecordTrimmed c) {
+    static Plan trimmed(TablesView tables, Command.RecordTrimmed c) {
         return tables.volumes().get(c.volume()).filter(VolumeRow::needsTrim).isPresent()
                 ? new Proposed(new Event.VolumeTrimmed(c.volume()))
-                : new Answered(new Answer.Done());
+                : Plan.DONE;
     }
 }

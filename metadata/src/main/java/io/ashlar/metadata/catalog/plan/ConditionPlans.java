@@ -12,8 +12,8 @@ import io.ashlar.metadata.table.TablesView;
 final class ConditionPlans {
     private ConditionPlans() {}
 
-    static Decision plan(TablesView tables, Command.IfMatch c, Decision inner) {
-        if (inner instanceof Decision.Answered(Answer answer)
+    static Plan plan(TablesView tables, Command.IfMatch c, Plan inner) {
+        if (inner instanceof Plan.Answered(Answer answer)
                 && (answer instanceof Answer.Rejected || hasKey(c.command()))) {
             return inner;
         }
@@ -23,8 +23,8 @@ final class ConditionPlans {
                     "volume '%s' has changed, and now has the ETag %s"
                             .formatted(c.volume(), version.tag()));
         }
-        return inner instanceof Decision.Proposed(Event change)
-                ? new Decision.Proposed(new Event.Conditional(version, change))
+        return inner instanceof Plan.Proposed(Event change)
+                ? new Plan.Proposed(new Event.Conditional(version, change))
                 : inner;
     }
 

@@ -4,8 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.OperationRule;
@@ -35,7 +35,6 @@ import java.util.function.Function;
  * rights are checked again when it is applied.
  */
 final class DelegationPlans {
-
     private static final int MAX_TEXT = 500;
 
     private final TablesView tables;
@@ -54,11 +53,11 @@ final class DelegationPlans {
     }
 
     /** Plans a command. {@code planner} plans the inner command as if it had no token. */
-    static Decision plan(
+    static Plan plan(
             TablesView tables,
             LeaderView leader,
             Command.OnBehalf c,
-            Function<Command, Decision> planner) {
+            Function<Command, Plan> planner) {
         TokenRow token =
                 tables.tokens()
                         .get(c.token())
@@ -69,7 +68,7 @@ final class DelegationPlans {
         return new DelegationPlans(tables, token, c, leader).plan(planner);
     }
 
-    private Decision plan(Function<Command, Decision> planner) {
+    private Plan plan(Function<Command, Plan> planner) {
         CommandScope scope = CommandScope.of(tables, request.command());
         checkRole(scope.role());
         request.attempt().ifPresent(this::checkAttempt);
@@ -85,7 +84,7 @@ final class DelegationPlans {
         }
         ProtectionRule.check(tables, token, request.command());
         SelectorPlans.checkKeepsBackups(tables, token, request.command());
-        Decision inner =
+        Plan inner =
                 switch (request.command()) {
                     case Command.RecordRequest c -> record(c);
                     case Command.StartOperation c -> {
@@ -118,7 +117,7 @@ final class DelegationPlans {
         return request.key().filter(_ -> !(request.command() instanceof Command.StartOperation));
     }
 
-    private Decision wrap(CommandScope scope, String text, Event change) {
+    private Plan wrap(CommandScope scope, String text, Event change) {
         List<VolumeId> volumes =
                 token.prefix().isEmpty()
                         ? List.of()
@@ -209,7 +208,7 @@ final class DelegationPlans {
                         .formatted(token.name(), token.prefix()));
     }
 
-    private static Decision record(Command.RecordRequest c) {
+    private static Plan record(Command.RecordRequest c) {
         checkVolumeName(c.volume());
         if (c.text().isBlank() || c.text().length() > MAX_TEXT || !Utf8.isOneLine(c.text())) {
             throw Refusal.invalid(

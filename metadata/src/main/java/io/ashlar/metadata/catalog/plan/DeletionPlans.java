@@ -6,8 +6,8 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.ClientLists;
 import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
@@ -37,13 +37,12 @@ import java.util.stream.IntStream;
  * for deletion, and turns them into log events.
  */
 final class DeletionPlans {
-
     private static final Period MAX_PERIOD = Period.parse("365d");
     private static final int MAX_REASON = 500;
 
     private DeletionPlans() {}
 
-    static Decision configure(TablesView tables, Command.ConfigureDeletion c) {
+    static Plan configure(TablesView tables, Command.ConfigureDeletion c) {
         Optional<Period> period = c.settings().undeletePeriod();
         if (period.isPresent() && period.get().seconds() > MAX_PERIOD.seconds()) {
             throw Refusal.invalid(
@@ -56,11 +55,11 @@ final class DeletionPlans {
         return tables.table(Schema.DELETION_SETTINGS)
                         .get(DeletionSettings.KEY)
                         .equals(Optional.of(row))
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(new Event.DeletionConfigured(row));
     }
 
-    static Decision delete(TablesView tables, LeaderView leader, Command.DeleteVolume c) {
+    static Plan delete(TablesView tables, LeaderView leader, Command.DeleteVolume c) {
         Event.VolumeDeleted deletion = permanent(tables, leader, c);
         VolumeRow row = LeasePlans.volume(tables, deletion.volume());
         Optional<Period> period = DeletionRule.period(tables, row);
@@ -134,7 +133,7 @@ final class DeletionPlans {
         return new Event.VolumeDeleted(id, row.lease(), snapshots > 0, false, c.name());
     }
 
-    static Decision undelete(TablesView tables, LeaderView leader, Command.UndeleteVolume c) {
+    static Plan undelete(TablesView tables, LeaderView leader, Command.UndeleteVolume c) {
         Optional<VolumeView> repeated =
                 Views.volume(tables, c.volume())
                         .filter(view ->
@@ -189,7 +188,7 @@ final class DeletionPlans {
                 });
     }
 
-    static Decision purge(TablesView tables, Command.PurgeVolume c) {
+    static Plan purge(TablesView tables, Command.PurgeVolume c) {
         DeletedVolume deleted = deleted(tables, c.volume());
         if (c.deletedMillis() != 0 && c.deletedMillis() != deleted.deletedMillis()) {
             throw Refusal.conflict(

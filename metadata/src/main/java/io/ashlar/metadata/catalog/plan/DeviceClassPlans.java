@@ -3,10 +3,8 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.Dependents;
 import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -28,14 +26,13 @@ import java.util.Map;
 
 /** Validates the command that assigns a class to a device, and turns it into a log event. */
 final class DeviceClassPlans {
-
     private DeviceClassPlans() {}
 
-    static Decision set(TablesView tables, LeaderView leader, Command.SetDeviceClass c) {
+    static Plan set(TablesView tables, LeaderView leader, Command.SetDeviceClass c) {
         DeviceRow row = ServerPlans.device(tables, c.server(), c.device());
         DeviceRow next = row.assigned(c.deviceClass(), c.source());
         if (next.equals(row)) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         // A server cannot act on a refusal, so its configuration always applies.
         if (c.source() == DeviceClass.Source.OPERATOR) {

@@ -6,8 +6,8 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -39,11 +39,10 @@ import java.util.Optional;
 /** Validates the commands of restore drills, and turns them into log events. */
 final class DrillPlans {
     private static final int MAX_TEXT = 500;
-    private static final Decision DONE = new Answered(new Answer.Done());
 
     private DrillPlans() {}
 
-    static Decision request(TablesView tables, LeaderView leader, Command.RequestDrill c) {
+    static Plan request(TablesView tables, LeaderView leader, Command.RequestDrill c) {
         JobRow job = JobPlans.job(tables, c.job());
         if (job.state().succeededMillis() == 0) {
             throw Refusal.conflict(
@@ -56,13 +55,13 @@ final class DrillPlans {
                         .filter(row -> row.state().requested() || row.state().epoch() != c.epoch())
                         .isPresent();
         return satisfied
-                ? DONE
+                ? Plan.DONE
                 : new Proposed(new Event.DrillRequested(c.job(), c.epoch(), leader.clockMillis()));
     }
 
-    static Decision start(TablesView tables, LeaderView leader, Command.StartDrill c) {
+    static Plan start(TablesView tables, LeaderView leader, Command.StartDrill c) {
         if (DrillRule.running(tables, c.run()).isPresent()) {
-            return DONE; // a repeated command
+            return Plan.DONE; // a repeated command
         }
         if (DrillRule.claimable(tables, c.run()).isEmpty()) {
             throw Refusal.conflict(
@@ -71,8 +70,7 @@ final class DrillPlans {
         return new Proposed(new Event.DrillStarted(c.run(), leader.clockMillis()));
     }
 
-    static Decision createVolume(
-            TablesView tables, LeaderView leader, Command.CreateDrillVolume c) {
+    static Plan createVolume(TablesView tables, LeaderView leader, Command.CreateDrillVolume c) {
         String name = DrillVolume.name(c.request());
         Optional<VolumeId> made =
                 running(tables, c.run())
@@ -169,16 +167,16 @@ final class DrillPlans {
                 .orElseGet(() -> Placement.noSpace(source, volume.policy(), volume.extentSize(0)));
     }
 
-    static Decision deleteVolume(TablesView tables, Command.DeleteDrillVolume c) {
+    static Plan deleteVolume(TablesView tables, Command.DeleteDrillVolume c) {
         return running(tables, c.run())
                         .volume()
                         .filter(volume -> volume.id().equals(c.volume()))
                         .isEmpty()
-                ? DONE
+                ? Plan.DONE
                 : new Proposed(new Event.DrillVolumeDeleted(c.run(), c.volume()));
     }
 
-    static Decision end(TablesView tables, LeaderView leader, Command.EndDrill c) {
+    static Plan end(TablesView tables, LeaderView leader, Command.EndDrill c) {
         if (c.failure().isBlank() && (c.damaged() || !c.failure().isEmpty())) {
             throw Refusal.invalid("a failed drill needs a reason");
         }
@@ -189,7 +187,7 @@ final class DrillPlans {
                         row.state().idleAfter(c.run().epoch())
                                 && row.state().failure().equals(failure))
                 .isPresent()) {
-            return DONE; // a repeated command
+            return Plan.DONE; // a repeated command
         }
         running(tables, c.run());
         return new Proposed(

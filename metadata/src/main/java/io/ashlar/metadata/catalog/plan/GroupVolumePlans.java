@@ -28,14 +28,14 @@ import java.util.stream.Stream;
 final class GroupVolumePlans {
     private GroupVolumePlans() {}
 
-    static Decision add(TablesView tables, Command.AddToReplication c) {
+    static Plan add(TablesView tables, Command.AddToReplication c) {
         ReplicationRow row = ReplicationPlans.existing(tables, c.name());
         List<VolumeId> added =
                 ids(tables, c.volumes()).stream()
                         .filter(id -> !row.volumes().contains(id))
                         .toList();
         if (added.isEmpty()) {
-            return ReplicationPlans.DONE;
+            return Plan.DONE;
         }
         if (row.state().role() != GroupRole.PRIMARY || row.isSplit()) {
             throw Refusal.conflict(
@@ -56,7 +56,7 @@ final class GroupVolumePlans {
                 Collections.nCopies(added.size(), c.request()));
     }
 
-    static Decision match(TablesView tables, Command.MatchVolumes c) {
+    static Plan match(TablesView tables, Command.MatchVolumes c) {
         ReplicationRow row = ReplicationPlans.existing(tables, c.name());
         if (!row.id().equals(c.id()) || row.step() != c.step() || row.state().role().offers()) {
             throw new Refusal(
@@ -91,7 +91,7 @@ final class GroupVolumePlans {
         return names.stream().map(name -> Views.named(tables, name).id()).toList();
     }
 
-    private static Decision changed(
+    private static Plan changed(
             TablesView tables,
             ReplicationRow row,
             int kept,

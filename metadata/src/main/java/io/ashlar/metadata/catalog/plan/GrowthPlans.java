@@ -5,8 +5,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -23,10 +23,9 @@ import java.util.List;
 
 /** Validates the commands that grow a volume, and turns them into log events. */
 final class GrowthPlans {
-
     private GrowthPlans() {}
 
-    static Decision grow(TablesView tables, LeaderView leader, Command.GrowVolume c) {
+    static Plan grow(TablesView tables, LeaderView leader, Command.GrowVolume c) {
         VolumeRow row = VolumePlans.existing(tables, c.volume());
         if (c.sizeBytes() == row.sizeBytes()) {
             return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));

@@ -1,9 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -16,12 +14,11 @@ import java.util.Optional;
 
 /** Validates the commands that place and release holds, and turns them into log events. */
 final class HoldPlans {
-
     private static final int MAX_OWNER = 300;
 
     private HoldPlans() {}
 
-    static Decision hold(TablesView tables, LeaderView leader, Command.HoldSnapshot c) {
+    static Plan hold(TablesView tables, LeaderView leader, Command.HoldSnapshot c) {
         HoldRow row = c.row();
         SnapshotRow snapshot =
                 tables.snapshots()
@@ -53,9 +50,9 @@ final class HoldPlans {
                         c.renewal()));
     }
 
-    static Decision release(TablesView tables, Command.ReleaseHold c) {
+    static Plan release(TablesView tables, Command.ReleaseHold c) {
         return tables.holds().get(c.id()).isEmpty()
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(new Event.HoldReleased(c.id()));
     }
 }

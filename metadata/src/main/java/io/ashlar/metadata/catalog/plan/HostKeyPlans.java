@@ -5,7 +5,6 @@ import io.ashlar.common.id.MachineNqn;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.Nqn;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -28,13 +27,11 @@ import java.util.regex.Pattern;
  * steps: the servers first accept it too, and after the confirmation nothing else.
  */
 final class HostKeyPlans {
-
     private static final Pattern SEALED = Pattern.compile("[A-Za-z0-9+/=]{1,400}");
-    private static final Decision UNCHANGED = new Decision.Answered(new Answer.Done());
 
     private HostKeyPlans() {}
 
-    static Decision create(TablesView tables, LeaderView leader, Command.CreateHostKey c) {
+    static Plan create(TablesView tables, LeaderView leader, Command.CreateHostKey c) {
         check(c);
         Optional<HostKeyRow> existing = HostKeyRule.find(tables, c.host());
         if (existing.isPresent()) {
@@ -42,7 +39,7 @@ final class HostKeyPlans {
                 throw Refusal.alreadyExists(
                         "NVMe host %s has a key with another prefix".formatted(c.host()));
             }
-            return UNCHANGED;
+            return Plan.DONE;
         }
         if (tables.table(Schema.HOST_KEYS).rows().size() >= HostKeyRow.MAX_HOSTS) {
             throw Refusal.invalid(
@@ -80,10 +77,10 @@ final class HostKeyPlans {
         return sealed;
     }
 
-    static Decision rotate(TablesView tables, Command.RotateHostKey c) {
+    static Plan rotate(TablesView tables, Command.RotateHostKey c) {
         HostKeyRow row = existing(tables, c.host());
         if (row.previous().isPresent() || row.sealed().equals(c.sealed())) {
-            return UNCHANGED;
+            return Plan.DONE;
         }
         return store(
                 tables,
@@ -95,14 +92,14 @@ final class HostKeyPlans {
                         row.required()));
     }
 
-    static Decision confirm(TablesView tables, LeaderView leader, Command.ConfirmHostKey c) {
+    static Plan confirm(TablesView tables, LeaderView leader, Command.ConfirmHostKey c) {
         HostKeyRow row = existing(tables, c.host());
         if (!row.sealed().equals(c.sealed())) {
             throw Refusal.conflict(
                     "NVMe host %s has got a newer key meanwhile".formatted(c.host()));
         }
         if (row.confirmed()) {
-            return UNCHANGED;
+            return Plan.DONE;
         }
         if (!c.force() && !HostKeyRule.volumes(tables, c.host()).isEmpty()) {
             checkServers(tables, leader);
@@ -143,14 +140,14 @@ final class HostKeyPlans {
         }
     }
 
-    static Decision remove(TablesView tables, Command.RemoveHostKey c) {
+    static Plan remove(TablesView tables, Command.RemoveHostKey c) {
         HostKeyRow row = existing(tables, c.host());
         if (!c.force() && !HostKeyRule.volumes(tables, c.host()).isEmpty()) {
             throw Refusal.inUse(
                     "volumes are published to NVMe host %s: unpublish them first, or use --force to disconnect it"
                             .formatted(c.host()));
         }
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.HostKeyChanged(c.host(), Optional.of(row), Optional.empty()));
     }
 
@@ -159,8 +156,8 @@ final class HostKeyPlans {
                 .orElseThrow(() -> Refusal.notFound("NVMe host " + host + " has no key"));
     }
 
-    private static Decision store(TablesView tables, HostKeyRow row) {
-        return new Decision.Proposed(
+    private static Plan store(TablesView tables, HostKeyRow row) {
+        return new Plan.Proposed(
                 new Event.HostKeyChanged(
                         row.host(), HostKeyRule.find(tables, row.host()), Optional.of(row)));
     }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -12,14 +11,14 @@ import io.ashlar.metadata.table.TablesView;
 final class IdentityPlans {
     private IdentityPlans() {}
 
-    static Decision adopt(TablesView tables, LeaderView leader, Command.AdoptIdentity c) {
+    static Plan adopt(TablesView tables, LeaderView leader, Command.AdoptIdentity c) {
         if (IdentityRule.of(tables, c.row().volume()).equals(c.row().identity())) {
-            return new Decision.Answered(new Answer.Done());
+            return Plan.DONE;
         }
         IdentityRule.obstacle(tables, c.row())
                 .ifPresent(reason -> {
                     throw Refusal.inUse(reason);
                 });
-        return new Decision.Proposed(new Event.IdentityAdopted(c.row()));
+        return new Plan.Proposed(new Event.IdentityAdopted(c.row()));
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.IdleRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -11,16 +10,15 @@ import java.util.List;
 
 /** Plans the reports of idle extents; see {@link IdleRule}. */
 final class IdlePlans {
-
     private IdlePlans() {}
 
-    static Decision record(TablesView tables, LeaderView leader, Command.RecordIdleExtents c) {
+    static Plan record(TablesView tables, LeaderView leader, Command.RecordIdleExtents c) {
         RollbackPlans.checkSize(c.extents(), ExtentFlush.MAX_PER_REPORT);
         ServerPlans.process(tables, c.process().server(), c.process().nonce());
         List<ExtentFlush> advancing =
                 c.extents().stream().filter(report -> IdleRule.advances(tables, report)).toList();
         return advancing.isEmpty() && IdleRule.isReporter(tables, c.process())
-                ? new Decision.Answered(new Answer.Done())
-                : new Decision.Proposed(new Event.IdleExtentsRecorded(c.process(), advancing));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.IdleExtentsRecorded(c.process(), advancing));
     }
 }

@@ -4,8 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
@@ -31,8 +30,6 @@ import java.util.List;
 final class JobPlans {
     static final int MAX_RUNNERS = 256;
     private static final int MAX_TEXT = 500;
-
-    private static final Decision DONE = new Answered(new Answer.Done());
 
     private JobPlans() {}
 
@@ -65,29 +62,29 @@ final class JobPlans {
         }
     }
 
-    static Decision remove(TablesView tables, Command.RemoveJob c) {
+    static Plan remove(TablesView tables, Command.RemoveJob c) {
         tables.jobs()
                 .get(c.job())
                 .ifPresent(job -> SelectorPlans.checkNotDerived(tables, job.id(), job.volumes()));
         return tables.jobs().get(c.job()).isEmpty()
-                ? DONE
+                ? Plan.DONE
                 : new Proposed(new Event.JobRemoved(c.job()));
     }
 
-    static Decision protect(TablesView tables, Command.ProtectJob c) {
+    static Plan protect(TablesView tables, Command.ProtectJob c) {
         return ProtectionRule.isProtected(tables, job(tables, c.job()).id())
-                ? DONE
+                ? Plan.DONE
                 : new Proposed(new Event.JobProtected(c.job()));
     }
 
-    static Decision request(TablesView tables, Command.RequestJob c) {
+    static Plan request(TablesView tables, Command.RequestJob c) {
         JobState state = job(tables, c.job()).state();
         return state.requested() || state.epoch() != c.epoch()
-                ? DONE
+                ? Plan.DONE
                 : new Proposed(new Event.JobRequested(c.job(), c.epoch()));
     }
 
-    static Decision start(TablesView tables, LeaderView leader, Command.StartJob c) {
+    static Plan start(TablesView tables, LeaderView leader, Command.StartJob c) {
         JobRow job = job(tables, c.job());
         if (!job.state().idleAfter(c.epoch())
                 || tables.runners().get(c.runner()).filter(row -> row.job() == 0).isEmpty()) {
@@ -104,7 +101,7 @@ final class JobPlans {
                     SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
                             .map(row -> row.of(job.id()))
                             .toList();
-            return Decision.unlessConflict(
+            return Plan.unlessConflict(
                     tables,
                     leader,
                     new Event.JobStarted(
@@ -124,20 +121,20 @@ final class JobPlans {
         }
     }
 
-    static Decision end(TablesView tables, Command.EndJob c) {
+    static Plan end(TablesView tables, Command.EndJob c) {
         if (!c.complete() && c.failure().isBlank()) {
             throw Refusal.invalid("a failed run needs a reason");
         }
         String failure = oneLine(c.failure());
         JobState state = job(tables, c.job()).state();
         if (state.idleAfter(c.epoch()) && state.failure().equals(failure)) {
-            return DONE; // a repeated command
+            return Plan.DONE; // a repeated command
         }
         checkRunning(tables, c.job(), c.epoch());
         return new Proposed(new Event.JobEnded(c.job(), c.epoch(), c.complete(), failure));
     }
 
-    static Decision record(TablesView tables, Command.RecordBackup c) {
+    static Plan record(TablesView tables, Command.RecordBackup c) {
         boolean byStore = tables.version().isAtLeast(ClusterVersion.V0_4_0);
         BackupRow backup = c.backup();
         if (c.job() != 0) {
@@ -156,17 +153,17 @@ final class JobPlans {
                 JobRule.isNewest(tables, backup)
                         || merged.otherStores().containsAll(backup.inEachStore());
         return c.job() == 0 && !counts
-                ? DONE
+                ? Plan.DONE
                 : new Proposed(new Event.BackupRecorded(merged, c.job(), c.epoch()));
     }
 
-    static Decision register(TablesView tables, Command.RegisterRunner c) {
+    static Plan register(TablesView tables, Command.RegisterRunner c) {
         if (c.runner() <= 0) {
             throw Refusal.invalid("a runner's id is above 0, not " + c.runner());
         }
         VolumePlans.checkName("runner", c.name());
         if (tables.runners().get(c.runner()).isPresent()) {
-            return DONE;
+            return Plan.DONE;
         }
         if (tables.runners().rows().size() >= MAX_RUNNERS) {
             throw Refusal.conflict("a cluster has at most %s runners".formatted(MAX_RUNNERS));
@@ -174,15 +171,15 @@ final class JobPlans {
         return new Proposed(new Event.RunnerRegistered(c.runner(), c.name()));
     }
 
-    static Decision remove(TablesView tables, Command.RemoveRunner c) {
+    static Plan remove(TablesView tables, Command.RemoveRunner c) {
         String what = c.expired() ? "stopped sending heartbeats" : "was shut down";
         return tables.runners()
                 .get(c.runner())
-                .<Decision>map(row ->
+                .<Plan>map(row ->
                         new Proposed(
                                 new Event.RunnerRemoved(
                                         row.id(), "runner '%s' %s".formatted(row.name(), what))))
-                .orElse(DONE);
+                .orElse(Plan.DONE);
     }
 
     private static void checkRunning(TablesView tables, long job, long epoch) {

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
-import static io.ashlar.metadata.catalog.plan.Decision.Answered;
-import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import static io.ashlar.metadata.catalog.plan.Plan.Answered;
+import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
@@ -27,10 +27,9 @@ import java.util.Optional;
  * if it is a restarted process of the same server (hazard H13).
  */
 final class LeasePlans {
-
     private LeasePlans() {}
 
-    static Decision acquire(TablesView tables, LeaderView leader, Command.AcquireLease c) {
+    static Plan acquire(TablesView tables, LeaderView leader, Command.AcquireLease c) {
         VolumeRow volume = volume(tables, c.volume());
         checkReported(leader, volume, c.holder().server());
         // A delayed request from a dead process must not take the volume from its successor.
@@ -84,14 +83,14 @@ final class LeasePlans {
         }
     }
 
-    static Decision release(TablesView tables, Command.ReleaseLease c) {
+    static Plan release(TablesView tables, Command.ReleaseLease c) {
         VolumeRow volume = volume(tables, c.volume());
         Lease lease = volume.lease();
         if (lease.equals(new Lease(c.epoch(), Optional.of(c.holder())))) {
             return new Proposed(new Event.LeaseReleased(c.volume(), c.holder(), c.epoch()));
         }
         if (lease.equals(new Lease(c.epoch(), Optional.empty()))) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         throw Refusal.conflict(
                 "volume '%s' is not held by this process of server '%s' in epoch %s: its epoch is %s"

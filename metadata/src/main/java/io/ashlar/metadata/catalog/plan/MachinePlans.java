@@ -19,7 +19,6 @@ import java.util.function.Supplier;
 
 /** Validates the changes of machines and join tokens. */
 final class MachinePlans {
-
     private static final Duration MAX_VALIDITY = Duration.ofDays(30);
     private static final int MAX_TOKENS = 1000;
 
@@ -29,11 +28,9 @@ final class MachinePlans {
     /** The most obsolete tokens that one event deletes. */
     private static final int MAX_DELETED = 16;
 
-    private static final Decision DONE = new Decision.Answered(new Answer.Done());
-
     private MachinePlans() {}
 
-    static Decision restore(TablesView tables, Command.RestoreMachines c) {
+    static Plan restore(TablesView tables, Command.RestoreMachines c) {
         if (MachineRule.list(tables)
                 .filter(list -> !list.authority().equals(c.list().authority()))
                 .isPresent()) {
@@ -42,7 +39,7 @@ final class MachinePlans {
                     "the cluster already has another built-in authority: join it with a token");
         }
         return c.list().version() <= MachineRule.version(tables)
-                ? DONE
+                ? Plan.DONE
                 : change(
                         tables,
                         c.list(),
@@ -50,7 +47,7 @@ final class MachinePlans {
                         "the list of machines was copied from a member");
     }
 
-    static Decision createToken(TablesView tables, long now, Command.CreateJoinToken c) {
+    static Plan createToken(TablesView tables, long now, Command.CreateJoinToken c) {
         var _ = list(tables);
         if (!c.validity().isPositive() || c.validity().compareTo(MAX_VALIDITY) > 0) {
             throw Refusal.invalid(
@@ -58,7 +55,7 @@ final class MachinePlans {
                             .formatted(MAX_VALIDITY.toDays()));
         }
         if (tables.table(Schema.JOIN_TOKENS).get(c.hash()).isPresent()) {
-            return DONE;
+            return Plan.DONE;
         }
         List<JoinTokenRow> all = tables.table(Schema.JOIN_TOKENS).rows();
         boolean full = all.size() >= MAX_TOKENS;
@@ -80,14 +77,14 @@ final class MachinePlans {
                                 c.volumes(),
                                 now + c.validity().toMillis(),
                                 Optional.empty()));
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.JoinTokensChanged(
                         Optional.of(row),
                         obsolete,
                         "join token %s was created for a %s".formatted(row.id(), row.role())));
     }
 
-    static Decision revokeToken(TablesView tables, Command.RevokeJoinToken c) {
+    static Plan revokeToken(TablesView tables, Command.RevokeJoinToken c) {
         JoinTokenRow token =
                 tables.table(Schema.JOIN_TOKENS).rows().stream()
                         .filter(row -> row.id().equalsIgnoreCase(c.id()))
@@ -100,14 +97,14 @@ final class MachinePlans {
                     "the token was already used: revoke its machine with 'ashlar machine remove %s'"
                             .formatted(token.usedBy().get().name()));
         }
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.JoinTokensChanged(
                         Optional.empty(),
                         List.of(token),
                         "join token %s was revoked".formatted(token.id())));
     }
 
-    static Decision enrol(TablesView tables, long now, Command.EnrolMachine c) {
+    static Plan enrol(TablesView tables, long now, Command.EnrolMachine c) {
         MachineList list = list(tables);
         Optional<Machine> before = list.withFingerprint(c.machine().key());
         JoinTokenRow token = usableToken(tables, now, c, before.isPresent());
@@ -120,7 +117,7 @@ final class MachinePlans {
                                                 ? before.orElseThrow().volumes()
                                                 : token.volumes()));
         if (repeated && before.equals(Optional.of(machine))) {
-            return DONE;
+            return Plan.DONE;
         }
         String text =
                 "%s %s joined with token %s".formatted(machine.role(), machine.name(), token.id());
@@ -205,12 +202,12 @@ final class MachinePlans {
         }
     }
 
-    static Decision setVolumes(TablesView tables, Command.SetHostVolumes c) {
+    static Plan setVolumes(TablesView tables, Command.SetHostVolumes c) {
         MachineList list = list(tables);
         Machine before = named(list, c.name());
         Machine host = valid(() -> before.withVolumes(c.volumes()));
         return host.equals(before)
-                ? DONE
+                ? Plan.DONE
                 : change(
                         tables,
                         list.replacing(c.name(), List.of(host)),
@@ -218,7 +215,7 @@ final class MachinePlans {
                         "host %s may now use the volumes %s".formatted(c.name(), c.volumes()));
     }
 
-    static Decision remove(TablesView tables, Command.RemoveMachine c) {
+    static Plan remove(TablesView tables, Command.RemoveMachine c) {
         MachineList list = list(tables);
         Machine machine = named(list, c.name());
         if (list.members().equals(List.of(machine))) {
@@ -231,9 +228,9 @@ final class MachinePlans {
                 "%s %s was removed".formatted(machine.role(), c.name()));
     }
 
-    private static Decision change(
+    private static Plan change(
             TablesView tables, MachineList next, Optional<JoinTokenRow> token, String text) {
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.MachinesChanged(MachineRule.version(tables), next, token, text));
     }
 

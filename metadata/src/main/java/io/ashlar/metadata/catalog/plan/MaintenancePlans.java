@@ -2,10 +2,8 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
 import io.ashlar.metadata.catalog.rules.LastPathRule;
@@ -32,7 +30,7 @@ final class MaintenancePlans {
 
     private MaintenancePlans() {}
 
-    static Decision enter(TablesView tables, LeaderView leader, Command.EnterMaintenance c) {
+    static Plan enter(TablesView tables, LeaderView leader, Command.EnterMaintenance c) {
         ServerRow row = ServerPlans.server(tables, c.server());
         if (c.duration().compareTo(SHORTEST) < 0 || c.duration().compareTo(LONGEST) > 0) {
             throw Refusal.invalid(
@@ -63,12 +61,12 @@ final class MaintenancePlans {
                                 since, now + c.duration().toMillis(), c.check(), false)));
     }
 
-    static Decision exit(TablesView tables, Command.ExitMaintenance c) {
+    static Plan exit(TablesView tables, Command.ExitMaintenance c) {
         return change(tables, ServerPlans.server(tables, c.server()), Optional.empty());
     }
 
     /** Changes nothing if the window has been renewed or ended since the leader saw it run out. */
-    static Decision expire(TablesView tables, Command.ExpireMaintenance c) {
+    static Plan expire(TablesView tables, Command.ExpireMaintenance c) {
         ServerRow row = ServerPlans.server(tables, c.server());
         return change(
                 tables,
@@ -80,10 +78,9 @@ final class MaintenancePlans {
                                         : window));
     }
 
-    private static Decision change(
-            TablesView tables, ServerRow row, Optional<MaintenanceWindow> next) {
+    private static Plan change(TablesView tables, ServerRow row, Optional<MaintenanceWindow> next) {
         return next.equals(row.maintenance())
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(
                         new Event.MaintenanceChanged(
                                 row.id(),

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
-import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -17,12 +17,11 @@ import java.util.List;
  * log.
  */
 final class MemberPlans {
-
     private static final int MAX_CHANGES = 16_384;
 
     private MemberPlans() {}
 
-    static Decision change(Command.ChangeMembers c) {
+    static Plan change(Command.ChangeMembers c) {
         if (c.changes().isEmpty() || c.changes().size() > MAX_CHANGES) {
             throw Refusal.invalid(
                     "a batch has 1 to %s changes, not %s"

@@ -2,7 +2,7 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
@@ -15,10 +15,9 @@ import java.util.List;
 
 /** Turns the additions and removals of mirrors that {@code Repairs} proposes into log events. */
 final class MirrorPlans {
-
     private MirrorPlans() {}
 
-    static Decision plan(TablesView tables, Command.PlanMirrors c) {
+    static Plan plan(TablesView tables, Command.PlanMirrors c) {
         ExtentRow row =
                 tables.extents()
                         .get(c.extent())

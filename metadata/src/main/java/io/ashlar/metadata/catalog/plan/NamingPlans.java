@@ -4,8 +4,8 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.CompressionRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -33,7 +33,6 @@ import java.util.regex.Pattern;
  * Validates the commands that change a volume's name, or labels, and turns them into log events.
  */
 final class NamingPlans {
-
     /**
      * The names that Kubernetes and the CSI driver generate. A CSI volume id is the volume's name.
      */
@@ -42,7 +41,7 @@ final class NamingPlans {
 
     private NamingPlans() {}
 
-    static Decision rename(TablesView tables, LeaderView leader, Command.RenameVolume c) {
+    static Plan rename(TablesView tables, LeaderView leader, Command.RenameVolume c) {
         Optional<VolumeId> repeated =
                 tables.formerNames()
                         .get(c.name())
@@ -111,7 +110,7 @@ final class NamingPlans {
         }
     }
 
-    static Decision label(TablesView tables, LeaderView leader, Command.SetLabels c) {
+    static Plan label(TablesView tables, LeaderView leader, Command.SetLabels c) {
         VolumeRow volume = Views.named(tables, c.volume());
         Map<String, String> next =
                 CompressionRule.stored(volume.labels(), checkedLabels(volume.labels(), c));
@@ -129,7 +128,7 @@ final class NamingPlans {
                 : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));
     }
 
-    static Decision label(TablesView tables, Command.LabelSnapshot c) {
+    static Plan label(TablesView tables, Command.LabelSnapshot c) {
         SnapshotKey key =
                 SnapshotPlans.snapshot(
                                 tables,
@@ -139,7 +138,7 @@ final class NamingPlans {
         Map<String, String> before = Views.labels(tables, key);
         Map<String, String> next = checkedLabels(before, c.change());
         return next.equals(before)
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(new Event.SnapshotLabelled(before, new SnapshotLabels(key, next)));
     }
 
@@ -195,7 +194,7 @@ final class NamingPlans {
         }
     }
 
-    private static Decision unchanged(TablesView tables, VolumeId volume) {
+    private static Plan unchanged(TablesView tables, VolumeId volume) {
         return new Answered(new Answer.Volume(Views.volume(tables, volume).orElseThrow()));
     }
 }

@@ -3,8 +3,8 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.OperationRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -21,10 +21,9 @@ import java.util.Optional;
 
 /** Validates the commands of long operations, and turns them into log events. */
 final class OperationPlans {
-
     private OperationPlans() {}
 
-    static Decision start(TablesView tables, TokenRow token, Command.StartOperation c, long now) {
+    static Plan start(TablesView tables, TokenRow token, Command.StartOperation c, long now) {
         VolumePlans.checkName("operation", c.kind());
         Optional<StoredOperation> stored = OperationRule.find(tables, c.id());
         Optional<OperationRow> before = stored.map(StoredOperation::row);
@@ -88,7 +87,7 @@ final class OperationPlans {
                         .formatted(volume));
     }
 
-    static Decision update(TablesView tables, LeaderView leader, Command.UpdateOperation c) {
+    static Plan update(TablesView tables, LeaderView leader, Command.UpdateOperation c) {
         if (!(c.progress() >= 0 && c.progress() <= 1)
                 || Utf8.length(c.result()) > OperationRow.MAX_RESULT_BYTES) {
             throw Refusal.invalid(
@@ -115,7 +114,7 @@ final class OperationPlans {
                 .map(StoredOperation::row)
                 .filter(row -> row.attempt() == c.attempt().attempt() && row.state() == c.state())
                 .filter(row -> row.state() != OperationRow.State.RUNNING)
-                .map(_ -> new Answered(new Answer.Done()))
+                .map(_ -> Plan.DONE)
                 .orElseThrow(() -> fenced(c.attempt()));
     }
 
@@ -127,7 +126,7 @@ final class OperationPlans {
         }
     }
 
-    static Decision cancel(TablesView tables, LeaderView leader, Command.CancelOperation c) {
+    static Plan cancel(TablesView tables, LeaderView leader, Command.CancelOperation c) {
         OperationRow row =
                 OperationRule.find(tables, c.id())
                         .orElseThrow(() -> Refusal.notFound("there is no job " + c.id()))
@@ -137,7 +136,7 @@ final class OperationPlans {
                         new Event.OperationCancelled(
                                 new OperationAttempt(row.id(), row.attempt()),
                                 leader.clockMillis()))
-                : new Answered(new Answer.Done());
+                : Plan.DONE;
     }
 
     static Refusal fenced(OperationAttempt attempt) {

@@ -1,10 +1,8 @@
 package io.ashlar.metadata.catalog.plan;
 
-import static io.ashlar.metadata.catalog.plan.Decision.Answered;
-import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.OverrideInSync.Loss;
 import io.ashlar.metadata.catalog.rules.Availability;
@@ -30,13 +28,12 @@ import java.util.Optional;
  * chosen mirror lacks blocks, unless the operator accepts that too.
  */
 final class OverridePlans {
-
     private static final int MAX_OPERATOR = 64;
     private static final int MAX_REASON = 256;
 
     private OverridePlans() {}
 
-    static Decision override(TablesView tables, LeaderView leader, Command.OverrideInSync c) {
+    static Plan override(TablesView tables, LeaderView leader, Command.OverrideInSync c) {
         if (c.accepted() == Loss.UNFLUSHED_WRITES) {
             checkLosesNoFlushedWrite(tables, leader, c);
         }
@@ -47,7 +44,7 @@ final class OverridePlans {
                         .get(c.extent())
                         .orElseThrow(() -> Refusal.notFound("no extent with id " + c.extent()));
         if (row.overrides().stream().anyMatch(made -> repeats(c, made))) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         if (row.setVersion() != c.setVersion()) {
             throw Refusal.conflict(

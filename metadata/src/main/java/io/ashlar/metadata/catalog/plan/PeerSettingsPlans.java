@@ -15,7 +15,7 @@ final class PeerSettingsPlans {
     private PeerSettingsPlans() {}
 
     /** The primary takes the replica's period, because it judges the lag by that. */
-    static Decision period(TablesView tables, Command.ReportPeriod c) {
+    static Plan period(TablesView tables, Command.ReportPeriod c) {
         ReplicationRow row = ReplicationPlans.existing(tables, c.name());
         if (!row.id().equals(c.id()) || !row.remote().equals(c.remote())) {
             throw ReplicationPlans.notFound(c.name());
@@ -27,8 +27,8 @@ final class PeerSettingsPlans {
         Optional<GroupSettings> known = tables.table(Schema.PEER_SETTINGS).get(c.name());
         return !row.state().role().offers()
                         || (known.isPresent() && row.settings().every().equals(c.every()))
-                ? ReplicationPlans.DONE
-                : new Decision.Proposed(
+                ? Plan.DONE
+                : new Plan.Proposed(
                         new Event.PeerSettingsRecorded(
                                 c.name(),
                                 c.id(),
@@ -36,11 +36,11 @@ final class PeerSettingsPlans {
                                 Optional.of(c.every())));
     }
 
-    static Decision settings(TablesView tables, Command.RecordPeerSettings c) {
+    static Plan settings(TablesView tables, Command.RecordPeerSettings c) {
         if (!ReplicationPlans.existing(tables, c.name()).id().equals(c.id())) {
             throw ReplicationPlans.notFound(c.name());
         }
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.PeerSettingsRecorded(c.name(), c.id(), c.settings(), Optional.empty()));
     }
 }

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 
 /** Applies the {@link SpaceOrder} to the points of replication groups. */
 final class PointSpacePlans {
-
     private PointSpacePlans() {}
 
     /**
@@ -41,7 +40,7 @@ final class PointSpacePlans {
     }
 
     /** Ignores the points that are gone, or that the group needs by now. */
-    static Decision drop(TablesView tables, Command.DropPoints c) {
+    static Plan drop(TablesView tables, Command.DropPoints c) {
         ReplicationRow row = ReplicationPlans.existing(tables, c.name());
         ReplicationState state = row.state();
         List<ReplicationPoint> dropped =
@@ -55,17 +54,17 @@ final class PointSpacePlans {
                         .filter(point -> c.points().contains(point.id()))
                         .toList();
         Predicate<ReplicationPoint> stays = point -> !dropped.contains(point);
-        Decision decision =
+        Plan decision =
                 ReplicationPlans.changed(
                         tables,
                         row,
                         state.withPending(state.pending().filter(stays))
                                 .withPoints(state.points().stream().filter(stays).toList()),
                         row.status());
-        if (decision instanceof Decision.Proposed(Event.ReplicationChanged change)) {
+        if (decision instanceof Plan.Proposed(Event.ReplicationChanged change)) {
             String names =
                     dropped.stream().map(ReplicationPoint::name).collect(Collectors.joining(", "));
-            return new Decision.Proposed(
+            return new Plan.Proposed(
                     new Event.PointsDropped(
                             change,
                             "dropped %s to free space on device %s".formatted(names, c.device())));
@@ -77,7 +76,7 @@ final class PointSpacePlans {
      * Drops earlier points instead of beginning a transfer, or refuses it. The runner then asks
      * again.
      */
-    static Decision makeRoom(
+    static Plan makeRoom(
             TablesView tables,
             LeaderView leader,
             ReplicationRow row,

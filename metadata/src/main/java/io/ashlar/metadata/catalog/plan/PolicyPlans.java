@@ -5,8 +5,8 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
@@ -27,10 +27,9 @@ import java.util.Set;
  * the mirror count, the rules for the mirrors, the rate limits and the wrapped encryption key.
  */
 final class PolicyPlans {
-
     private PolicyPlans() {}
 
-    static Decision configure(TablesView tables, LeaderView leader, Command.ConfigureVolume c) {
+    static Plan configure(TablesView tables, LeaderView leader, Command.ConfigureVolume c) {
         // The kept snapshots of a deleted volume still need its key, so that can be rewrapped.
         VolumeRow row =
                 tables.volumes()

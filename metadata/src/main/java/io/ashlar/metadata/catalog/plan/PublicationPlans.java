@@ -5,8 +5,8 @@ import io.ashlar.common.id.Nqn;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.PathStates;
@@ -33,7 +33,6 @@ import java.util.Optional;
  * cannot read it otherwise.
  */
 final class PublicationPlans {
-
     private static final int MAX_NODE_NAME = 256;
 
     /**
@@ -76,7 +75,7 @@ final class PublicationPlans {
             return snapshot.map(SnapshotRow::publications).orElse(volume.publications());
         }
 
-        Decision changedTo(Publications next) {
+        Plan changedTo(Publications next) {
             return new Proposed(
                     snapshot.isPresent()
                             ? new Event.SnapshotPublished(volume.id(), snapshot.get().id(), next)
@@ -84,7 +83,7 @@ final class PublicationPlans {
         }
 
         /** Plans a command that adds and changes no publication. */
-        Decision withoutAddition(TablesView tables) {
+        Plan withoutAddition(TablesView tables) {
             Publications kept = publications();
             if (kept.rows().size() < stored().rows().size()) {
                 return changedTo(new Publications(kept.changes() + 1, kept.rows()));
@@ -95,7 +94,7 @@ final class PublicationPlans {
 
     private PublicationPlans() {}
 
-    static Decision publish(TablesView tables, LeaderView leader, Command.PublishVolume c) {
+    static Plan publish(TablesView tables, LeaderView leader, Command.PublishVolume c) {
         RewritePlans.checkPublication(tables, c);
         Target named = Target.named(tables, c.volume());
         Target target = c.only() ? named.keepingOnly(c.node()) : named;
@@ -107,7 +106,7 @@ final class PublicationPlans {
                 .orElseGet(() -> target.withoutAddition(tables));
     }
 
-    private static Decision publish(
+    private static Plan publish(
             TablesView tables,
             LeaderView leader,
             Target target,
@@ -249,7 +248,7 @@ final class PublicationPlans {
         }
     }
 
-    static Decision unpublish(TablesView tables, Command.UnpublishVolume c) {
+    static Plan unpublish(TablesView tables, Command.UnpublishVolume c) {
         Target target = Target.named(tables, c.volume());
         Publications now = target.publications();
         boolean existing =

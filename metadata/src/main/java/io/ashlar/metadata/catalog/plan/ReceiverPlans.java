@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.ReceiverRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -12,17 +11,14 @@ import java.util.UUID;
 
 /** Validates the commands for receivers of notifications, and turns them into log events. */
 final class ReceiverPlans {
-
     private static final int MAX_SETTINGS_LENGTH = 64 << 10;
-
-    private static final Decision DONE = new Decision.Answered(new Answer.Done());
 
     private ReceiverPlans() {}
 
-    static Decision add(TablesView tables, Command.AddReceiver c) {
+    static Plan add(TablesView tables, Command.AddReceiver c) {
         ReceiverRow row = c.row();
         if (ReceiverRule.find(tables, row.name(), row.id()).isPresent()) {
-            return DONE;
+            return Plan.DONE;
         }
         VolumePlans.checkName("receiver", row.name());
         JobPlans.checkText("the receiver's address", row.target());
@@ -33,31 +29,31 @@ final class ReceiverPlans {
                 .ifPresent(reason -> {
                     throw Refusal.conflict(reason);
                 });
-        return new Decision.Proposed(new Event.ReceiverAdded(row.with(Delivery.NONE)));
+        return new Plan.Proposed(new Event.ReceiverAdded(row.with(Delivery.NONE)));
     }
 
-    static Decision remove(TablesView tables, Command.RemoveReceiver c) {
+    static Plan remove(TablesView tables, Command.RemoveReceiver c) {
         return ReceiverRule.find(tables, c.name(), c.id()).isEmpty()
-                ? DONE
-                : new Decision.Proposed(new Event.ReceiverRemoved(c.name(), c.id()));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.ReceiverRemoved(c.name(), c.id()));
     }
 
     /** A test that is still due makes another one unnecessary, so the command can be repeated. */
-    static Decision test(TablesView tables, Command.TestReceiver c) {
+    static Plan test(TablesView tables, Command.TestReceiver c) {
         ReceiverRow row = existing(tables, c.name(), c.id());
         return row.testsRequested() > row.delivery().testsDone()
-                ? DONE
-                : new Decision.Proposed(new Event.ReceiverTestRequested(c.name(), c.id()));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.ReceiverTestRequested(c.name(), c.id()));
     }
 
-    static Decision record(TablesView tables, Command.RecordDelivery c) {
+    static Plan record(TablesView tables, Command.RecordDelivery c) {
         if (c.delivery().announced().size() > Delivery.MAX_ANNOUNCED) {
             throw Refusal.invalid(
                     "a receiver is told of at most " + Delivery.MAX_ANNOUNCED + " problems");
         }
         return existing(tables, c.name(), c.id()).delivery().equals(c.delivery())
-                ? DONE
-                : new Decision.Proposed(new Event.DeliveryRecorded(c.name(), c.id(), c.delivery()));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.DeliveryRecorded(c.name(), c.id(), c.delivery()));
     }
 
     private static ReceiverRow existing(TablesView tables, String name, UUID id) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 final class RemotePlans {
     private RemotePlans() {}
 
-    static Decision set(TablesView tables, Command.SetRemote c) {
+    static Plan set(TablesView tables, Command.SetRemote c) {
         VolumePlans.checkName("remote", c.name());
         Optional<RemoteRow> before = tables.table(Schema.REMOTES).get(c.name());
         if (before.isEmpty()
@@ -34,7 +34,7 @@ final class RemotePlans {
                                 "")));
     }
 
-    static Decision remove(TablesView tables, Command.RemoveRemote c) {
+    static Plan remove(TablesView tables, Command.RemoveRemote c) {
         for (ReplicationRow group : tables.table(Schema.REPLICATIONS).rows()) {
             if (group.remote().equals(c.name()) && !group.state().role().offers()) {
                 throw Refusal.inUse(
@@ -45,7 +45,7 @@ final class RemotePlans {
         return changed(c.name(), Optional.of(existing(tables, c.name())), Optional.empty());
     }
 
-    static Decision report(TablesView tables, Command.ReportRemote c) {
+    static Plan report(TablesView tables, Command.ReportRemote c) {
         RemoteRow before = existing(tables, c.name());
         checkRunner(tables, before.runner(), c.runner());
         return changed(
@@ -74,10 +74,9 @@ final class RemotePlans {
                 .orElseThrow(() -> Refusal.notFound("there is no remote '" + name + "'"));
     }
 
-    private static Decision changed(
-            String name, Optional<RemoteRow> before, Optional<RemoteRow> next) {
+    private static Plan changed(String name, Optional<RemoteRow> before, Optional<RemoteRow> next) {
         return before.equals(next)
-                ? ReplicationPlans.DONE
-                : new Decision.Proposed(new Event.RemoteChanged(name, before, next));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.RemoteChanged(name, before, next));
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
-import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
@@ -30,12 +30,11 @@ import java.util.stream.Collectors;
  * operator may need those mirrors for recovery.
  */
 final class RemovalPlans {
-
     private static final int MAX_NAMED = 3;
 
     private RemovalPlans() {}
 
-    static Decision server(TablesView tables, LeaderView leader, Command.RemoveServer c) {
+    static Plan server(TablesView tables, LeaderView leader, Command.RemoveServer c) {
         ServerId server = c.server();
         ServerRow row = ServerPlans.server(tables, server);
         if (row.state() == ServerState.ALIVE) {
@@ -53,7 +52,7 @@ final class RemovalPlans {
         return new Proposed(new Event.ServerRemoved(server, row.nonce()));
     }
 
-    static Decision device(TablesView tables, Command.RemoveDevice c) {
+    static Plan device(TablesView tables, Command.RemoveDevice c) {
         DeviceRow row =
                 Views.deviceOnServer(tables, c.device(), c.server())
                         .orElseThrow(() ->

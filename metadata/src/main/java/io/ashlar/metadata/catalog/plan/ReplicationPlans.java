@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -33,16 +32,15 @@ import java.util.function.Predicate;
  * log events.
  */
 final class ReplicationPlans {
-    static final Decision DONE = new Decision.Answered(new Answer.Done());
     static final int MAX_FAILURE = 600;
 
     private ReplicationPlans() {}
 
-    static Decision create(TablesView tables, LeaderView leader, Command.CreateReplication c) {
+    static Plan create(TablesView tables, LeaderView leader, Command.CreateReplication c) {
         VolumePlans.checkName("replication group", c.name());
         Optional<ReplicationRow> existing = tables.table(Schema.REPLICATIONS).get(c.name());
         if (existing.filter(row -> row.id().equals(c.id())).isPresent()) {
-            return DONE;
+            return Plan.DONE;
         }
         if (existing.isPresent()) {
             throw Refusal.alreadyExists(
@@ -89,7 +87,7 @@ final class ReplicationPlans {
                         List.of()));
     }
 
-    static Decision configure(TablesView tables, Command.ConfigureReplication c) {
+    static Plan configure(TablesView tables, Command.ConfigureReplication c) {
         ReplicationRow row = existing(tables, c.name());
         return proposed(
                 tables,
@@ -100,7 +98,7 @@ final class ReplicationPlans {
                         row.status()));
     }
 
-    static Decision delete(TablesView tables, Command.DeleteReplication c) {
+    static Plan delete(TablesView tables, Command.DeleteReplication c) {
         ReplicationRow row = existing(tables, c.name());
         if (row.state().role().offers() == c.volumes()) {
             throw Refusal.conflict(
@@ -119,11 +117,11 @@ final class ReplicationPlans {
                         throw new Refusal(HoldRule.refusal(hold));
                     });
         }
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.ReplicationDeleted(row.name(), row.id(), row.version(), c.volumes()));
     }
 
-    static Decision advance(TablesView tables, LeaderView leader, Command.AdvanceReplication c) {
+    static Plan advance(TablesView tables, LeaderView leader, Command.AdvanceReplication c) {
         ReplicationRow row = existing(tables, c.name());
         ReplicationState next = ReplicationRule.withoutLostPoints(tables, row, c.state());
         if (!row.id().equals(c.id())
@@ -194,13 +192,13 @@ final class ReplicationPlans {
         return state.withPoints(points);
     }
 
-    static Decision idle(TablesView tables, Command.RecordIdle c) {
+    static Plan idle(TablesView tables, Command.RecordIdle c) {
         return tables.table(Schema.REPLICATED)
                         .get(c.volume())
                         .filter(entry -> entry.idleEpoch() < c.epoch())
                         .isEmpty()
-                ? DONE
-                : new Decision.Proposed(new Event.IdleRecorded(c.volume(), c.epoch(), c.seqs()));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.IdleRecorded(c.volume(), c.epoch(), c.seqs()));
     }
 
     static ReplicationRow existing(TablesView tables, String name) {
@@ -211,26 +209,26 @@ final class ReplicationPlans {
         return Refusal.notFound("there is no replication group '" + name + "'");
     }
 
-    static Decision changed(
+    static Plan changed(
             TablesView tables,
             ReplicationRow row,
             ReplicationState state,
             ReplicationStatus status) {
         return state.equals(row.state()) && status.equals(row.status())
-                ? DONE
+                ? Plan.DONE
                 : proposed(tables, Optional.of(row), row.next(row.settings(), state, status));
     }
 
-    private static Decision proposed(
+    private static Plan proposed(
             TablesView tables, Optional<ReplicationRow> before, ReplicationRow next) {
         checkVolumes(tables, before, next);
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.ReplicationChanged(next, ReplicationRule.losses(tables, next)));
     }
 
-    static Decision revised(TablesView tables, ReplicationRow before, ReplicationRow next) {
+    static Plan revised(TablesView tables, ReplicationRow before, ReplicationRow next) {
         checkVolumes(tables, Optional.of(before), next);
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.ReplicationRevised(next, ReplicationRule.losses(tables, next)));
     }
 

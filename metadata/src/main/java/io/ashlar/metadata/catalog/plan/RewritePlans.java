@@ -4,8 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
@@ -28,16 +28,14 @@ import java.util.stream.Stream;
 
 /** Validates the commands of rewrites, and turns them into log events. */
 final class RewritePlans {
-
     /** The maximum number of rewrites that have not ended. It bounds the answer that lists them. */
     private static final int MAX_REWRITES = 1000;
 
     private static final int MAX_TEXT = 4096;
-    private static final Decision DONE = new Answered(new Answer.Done());
 
     private RewritePlans() {}
 
-    static Decision start(TablesView tables, LeaderView leader, Command.StartRewrite c) {
+    static Plan start(TablesView tables, LeaderView leader, Command.StartRewrite c) {
         RewriteRow wanted = c.row();
         VolumeRow volume = VolumePlans.existing(tables, wanted.volume());
         long now = leader.clockMillis();
@@ -129,11 +127,11 @@ final class RewritePlans {
         }
     }
 
-    static Decision update(TablesView tables, LeaderView leader, Command.UpdateRewrite c) {
+    static Plan update(TablesView tables, LeaderView leader, Command.UpdateRewrite c) {
         RewriteRow row = current(tables, c.volume(), c.attempt());
         RewriteProgress next = c.progress();
         if (next.version() <= row.progress().version()) {
-            return DONE; // repeated, or overtaken by a later report
+            return Plan.DONE; // repeated, or overtaken by a later report
         }
         VolumeRow volume = VolumePlans.existing(tables, c.volume());
         int extents = volume.extents().size();
@@ -168,9 +166,9 @@ final class RewritePlans {
                 new Event.RewriteUpdated(c.volume(), c.attempt(), next, leader.clockMillis()));
     }
 
-    static Decision end(TablesView tables, Command.EndRewrite c) {
+    static Plan end(TablesView tables, Command.EndRewrite c) {
         if (tables.requests().get(c.attempt()).isPresent()) {
-            return DONE; // repeated
+            return Plan.DONE; // repeated
         }
         RewriteRow row = current(tables, c.volume(), c.attempt());
         if (c.end() == RewriteRow.End.FINISHED

@@ -24,13 +24,12 @@ import java.util.Optional;
  * hands over.
  */
 final class RolePlans {
-
     /** A reported lag that differs by less is not stored. */
     private static final long LAG_RESOLUTION_MILLIS = 2000;
 
     private RolePlans() {}
 
-    static Decision change(TablesView tables, Command.ChangeRole c) {
+    static Plan change(TablesView tables, Command.ChangeRole c) {
         ReplicationRow row = ReplicationPlans.existing(tables, c.name());
         ReplicationState state = row.state();
         ReplicationState next =
@@ -46,7 +45,7 @@ final class RolePlans {
                     case REJOIN -> rejoin(tables, row);
                 };
         if (next.equals(state)) {
-            return ReplicationPlans.DONE;
+            return Plan.DONE;
         }
         ReplicationStatus status = row.status().working();
         // A lost cluster is no split brain. One is reported when that cluster is heard from again.
@@ -120,7 +119,7 @@ final class RolePlans {
         }
     }
 
-    static Decision serve(TablesView tables, LeaderView leader, Command.ServePeer c) {
+    static Plan serve(TablesView tables, LeaderView leader, Command.ServePeer c) {
         PeerCall call = c.call();
         ReplicationRow row =
                 tables.table(Schema.REPLICATIONS)
@@ -143,7 +142,7 @@ final class RolePlans {
                 && !row.state().forced()
                 && call.generation() < row.state().generation()
                 && call.action() == PeerCall.Action.STATUS) {
-            return ReplicationPlans.DONE;
+            return Plan.DONE;
         }
         status = status.withPeer(call.cluster(), Optional.of(call.role()));
         long synced = Math.max(1, leader.clockMillis() - call.lagMillis());

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -25,25 +24,24 @@ import java.util.stream.Stream;
  * a former mirror (protocol.md, "Rolled-back servers").
  */
 final class RollbackPlans {
-
     private RollbackPlans() {}
 
-    static Decision recordFlushes(TablesView tables, Command.RecordFlushes c) {
+    static Plan recordFlushes(TablesView tables, Command.RecordFlushes c) {
         checkSize(c.flushes(), ExtentFlush.MAX_PER_REPORT);
         List<ExtentFlush> advancing =
                 c.flushes().stream()
                         .filter(flush -> RollbackRule.advanced(tables, flush).isPresent())
                         .toList();
         return advancing.isEmpty()
-                ? new Decision.Answered(new Answer.Done())
-                : new Decision.Proposed(new Event.FlushesRecorded(advancing));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.FlushesRecorded(advancing));
     }
 
     /**
      * Plans a rollback report. Only the server's registered process may send one, because a
      * duplicate process whose registration was refused has outdated data.
      */
-    static Decision reportRollback(TablesView tables, Command.ReportRollback c) {
+    static Plan reportRollback(TablesView tables, Command.ReportRollback c) {
         checkSize(c.mirrors(), RollbackRule.MAX_ITEMS);
         ServerRow server = ServerPlans.process(tables, c.process().server(), c.process().nonce());
         DeviceRow device = ServerPlans.device(tables, server.id(), c.device());
@@ -53,15 +51,15 @@ final class RollbackPlans {
                                 RollbackRule.extentOf(tables, device.id(), mirror).isPresent())
                         .toList();
         return members.isEmpty()
-                ? new Decision.Answered(new Answer.Done())
-                : new Decision.Proposed(new Event.MirrorsRolledBack(device.id(), members));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.MirrorsRolledBack(device.id(), members));
     }
 
     /**
      * Lists a former mirror again, as out of sync and retiring, so that an override can promote it.
      * The repair planner removes it once it is no longer needed.
      */
-    static Decision relist(TablesView tables, Command.RelistMirror c) {
+    static Plan relist(TablesView tables, Command.RelistMirror c) {
         UnlistedMirror found = c.mirror();
         ServerRow server = ServerPlans.process(tables, c.process().server(), c.process().nonce());
         DeviceRow device = ServerPlans.device(tables, server.id(), found.device());
@@ -69,7 +67,7 @@ final class RollbackPlans {
                 RecoveryRule.extentOf(tables, found)
                         .orElseThrow(() -> Refusal.notFound("no extent with id " + found.extent()));
         if (extent.mirrors().contains(found.mirror())) {
-            return new Decision.Answered(new Answer.Done());
+            return Plan.DONE;
         }
         if (!tables.cluster().knownMirrors().has(found.mirror().value())
                 || tables.locations().get(found.mirror()).isPresent()) {
@@ -81,7 +79,7 @@ final class RollbackPlans {
             throw Refusal.conflict(
                     "extent %s has a reachable in-sync mirror".formatted(extent.id()));
         }
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.MirrorsPlanned(
                         extent.id(),
                         extent.planVersion(),

@@ -4,8 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
@@ -37,7 +37,6 @@ import java.util.stream.Stream;
  * events.
  */
 final class SchedulePlans {
-
     /** The timestamp in snapshot names. It sorts chronologically, and is marked as UTC. */
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'", Locale.ROOT);
@@ -65,7 +64,7 @@ final class SchedulePlans {
         return volumes;
     }
 
-    static Decision set(TablesView tables, Command.SetSchedule c) {
+    static Plan set(TablesView tables, Command.SetSchedule c) {
         ScheduleSettings settings = c.settings();
         List<VolumeId> volumes = volumes(tables, c.volumes());
         check(tables, settings, volumes);
@@ -168,7 +167,7 @@ final class SchedulePlans {
         return String.join(",", row.volumes().stream().map(id -> Views.name(tables, id)).toList());
     }
 
-    static Decision remove(TablesView tables, Command.RemoveSchedule c) {
+    static Plan remove(TablesView tables, Command.RemoveSchedule c) {
         ScheduleRow row =
                 tables.schedules()
                         .get(c.schedule())
@@ -181,7 +180,7 @@ final class SchedulePlans {
      * If the snapshots cannot be planned, the reason is recorded, and the schedule waits for its
      * next due time.
      */
-    static Decision fire(TablesView tables, LeaderView leader, Command.FireSchedule c) {
+    static Plan fire(TablesView tables, LeaderView leader, Command.FireSchedule c) {
         ScheduleRow schedule =
                 tables.schedules()
                         .get(c.schedule())
@@ -213,7 +212,7 @@ final class SchedulePlans {
                         new Event.ScheduleFailed(
                                 schedule.id(), c.moment(), refusal.answer().message()));
             }
-            return Decision.unlessConflict(tables, leader, fired);
+            return Plan.unlessConflict(tables, leader, fired);
         } catch (Refusal refusal) {
             Answer.Rejected why = refusal.answer();
             if (why.code() == ErrorCode.UNAVAILABLE) {
@@ -227,7 +226,7 @@ final class SchedulePlans {
         return LocalDateTime.ofEpochSecond(millis / 1000, 0, ZoneOffset.UTC).format(TIME);
     }
 
-    static Decision expire(TablesView tables, Command.ExpireSnapshot c) {
+    static Plan expire(TablesView tables, Command.ExpireSnapshot c) {
         return new Proposed(new Event.SnapshotExpired(c.volume(), c.snapshot(), c.device()));
     }
 }

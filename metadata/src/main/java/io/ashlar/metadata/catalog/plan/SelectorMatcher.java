@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
  * the schedules that the event creates against the cluster's limits.
  */
 final class SelectorMatcher {
-
     /** A schedule that a volume has now. */
     private record Existing(long id, ScheduleSettings settings, boolean derived) {}
 

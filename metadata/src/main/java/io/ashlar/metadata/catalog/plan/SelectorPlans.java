@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -25,7 +24,6 @@ import java.util.function.Predicate;
 
 /** Validates the commands for selectors, and protects the schedules that are derived from them. */
 final class SelectorPlans {
-
     /** The maximum number of volumes that one step of a scan reads. */
     private static final int SCAN_PAGE = 2000;
 
@@ -35,11 +33,9 @@ final class SelectorPlans {
      */
     private static final int MAX_ASSIGNMENTS = 256;
 
-    private static final Decision DONE = new Decision.Answered(new Answer.Done());
-
     private SelectorPlans() {}
 
-    static Decision set(TablesView tables, LeaderView leader, Command.SetSelector c) {
+    static Plan set(TablesView tables, LeaderView leader, Command.SetSelector c) {
         if (c.labels().isEmpty()) {
             throw Refusal.invalid("a selector needs at least one label");
         }
@@ -53,7 +49,7 @@ final class SelectorPlans {
         SchedulePlans.check(tables, c.settings(), List.of());
         Optional<SelectorRow> before = SelectorRule.find(tables, c.labels(), c.settings());
         if (before.filter(row -> row.settings().equals(c.settings())).isPresent()) {
-            return DONE;
+            return Plan.DONE;
         }
         if (before.isEmpty()
                 && tables.table(Schema.SELECTORS).rows().size() >= SelectorRow.MAX_SELECTORS) {
@@ -61,18 +57,18 @@ final class SelectorPlans {
                     "a cluster has at most %s selectors".formatted(SelectorRow.MAX_SELECTORS));
         }
 
-        return new Decision.Proposed(new Event.SelectorSet(c.labels(), c.settings()));
+        return new Plan.Proposed(new Event.SelectorSet(c.labels(), c.settings()));
     }
 
-    static Decision remove(TablesView tables, Command.RemoveSelector c) {
+    static Plan remove(TablesView tables, Command.RemoveSelector c) {
         return tables.table(Schema.SELECTORS).get(c.id()).isEmpty()
-                ? DONE
-                : new Decision.Proposed(new Event.SelectorRemoved(c.id()));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.SelectorRemoved(c.id()));
     }
 
-    static Decision apply(TablesView tables, LeaderView leader) {
+    static Plan apply(TablesView tables, LeaderView leader) {
         if (!SelectorQueue.hasWork(tables)) {
-            return DONE;
+            return Plan.DONE;
         }
         SelectorMatcher matcher = new SelectorMatcher(tables);
         List<Event.SelectorsApplied.Change> changes = new ArrayList<>();
@@ -84,7 +80,7 @@ final class SelectorPlans {
             }
         }
         long position = scan(tables, matcher, changes);
-        return new Decision.Proposed(
+        return new Plan.Proposed(
                 new Event.SelectorsApplied(
                         SelectorQueue.revision(tables), leader.clockMillis(), changes, position));
     }

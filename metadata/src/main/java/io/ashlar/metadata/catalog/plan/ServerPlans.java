@@ -1,7 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
-import static io.ashlar.metadata.catalog.plan.Decision.Answered;
-import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import static io.ashlar.metadata.catalog.plan.Plan.Answered;
+import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -34,13 +34,12 @@ import java.util.Set;
  * events.
  */
 final class ServerPlans {
-
     private static final int MAX_DEVICES = 256;
     private static final int MAX_ZONE = 63;
 
     private ServerPlans() {}
 
-    static Decision register(TablesView tables, LeaderView leader, Command.RegisterServer c) {
+    static Plan register(TablesView tables, LeaderView leader, Command.RegisterServer c) {
         ClusterId cluster =
                 tables.cluster()
                         .id()
@@ -141,10 +140,10 @@ final class ServerPlans {
         return rows.stream().allMatch(r -> tables.devices().get(r.id()).equals(Optional.of(r)));
     }
 
-    static Decision advertiseNvme(TablesView tables, Command.AdvertiseNvme c) {
+    static Plan advertiseNvme(TablesView tables, Command.AdvertiseNvme c) {
         ServerRow row = process(tables, c.process().server(), c.process().nonce());
         if (row.nvme().map(NvmePort::address).equals(c.address())) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         if (c.address().filter(at -> at.isWildcard() || at.port() == 0).isPresent()) {
             throw Refusal.invalid(
@@ -166,21 +165,21 @@ final class ServerPlans {
                         Refusal.notFound("server '%s' has no device %s".formatted(server, device)));
     }
 
-    static Decision slow(TablesView tables, Command.SetDeviceSlow c) {
+    static Plan slow(TablesView tables, Command.SetDeviceSlow c) {
         DeviceRow row =
                 tables.devices()
                         .get(c.device())
                         .orElseThrow(() -> Refusal.notFound("no device " + c.device()));
         return row.slow() == c.slow()
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(new Event.DeviceSlowChanged(c.device(), c.slow(), c.evidence()));
     }
 
-    static Decision report(TablesView tables, Command.ReportDevice c) {
+    static Plan report(TablesView tables, Command.ReportDevice c) {
         DeviceRow row = device(tables, c.server(), c.device());
         DeviceState state = c.failed() ? DeviceState.FAILED : DeviceState.ONLINE;
         return row.state() == state
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(new Event.DeviceReported(c.server(), c.device(), state));
     }
 
@@ -190,27 +189,27 @@ final class ServerPlans {
                 .orElseThrow(() -> Refusal.notFound("no server '" + server + "'"));
     }
 
-    static Decision drain(TablesView tables, LeaderView leader, Command.DrainServer c) {
+    static Plan drain(TablesView tables, LeaderView leader, Command.DrainServer c) {
         ServerRow row = server(tables, c.server());
         if (c.draining() && !row.draining() && !c.force()) {
             new LastPathRule(tables, leader, row).check("be drained");
         }
         return row.draining() == c.draining()
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(new Event.ServerDraining(c.server(), c.draining()));
     }
 
-    static Decision expire(TablesView tables, Command.ExpireServer c) {
+    static Plan expire(TablesView tables, Command.ExpireServer c) {
         ServerRow row = process(tables, c.server(), c.nonce());
         return row.state() == ServerState.EXPIRED
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(new Event.ServerExpired(c.server(), c.nonce()));
     }
 
-    static Decision markReturned(TablesView tables, Command.ReturnServer c) {
+    static Plan markReturned(TablesView tables, Command.ReturnServer c) {
         ServerRow row = process(tables, c.server(), c.nonce());
         return row.state() == ServerState.ALIVE
-                ? new Answered(new Answer.Done())
+                ? Plan.DONE
                 : new Proposed(new Event.ServerReturned(c.server(), c.nonce()));
     }
 

@@ -4,8 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
@@ -23,10 +23,9 @@ import java.util.function.Supplier;
 
 /** Validates any number of a volume's settings, and turns them into one log event. */
 final class SettingsPlans {
-
     private SettingsPlans() {}
 
-    static Decision change(TablesView tables, LeaderView leader, Command.ChangeSettings c) {
+    static Plan change(TablesView tables, LeaderView leader, Command.ChangeSettings c) {
         VolumeRow volume = Views.named(tables, c.volume());
         VolumeId id = volume.id();
         VolumeSettings given = parse(c.settings());
@@ -39,7 +38,7 @@ final class SettingsPlans {
                                         instanceof Proposed(Event.VolumeLabelled e)
                         ? e.next()
                         : volume.labels();
-        Decision configured =
+        Plan configured =
                 PolicyPlans.configure(
                         tables, leader, new Command.ConfigureVolume(id, volume.policy(), policy));
         Map<String, String> before = SettingsRule.stored(tables, id);
@@ -62,7 +61,7 @@ final class SettingsPlans {
     }
 
     /** Adds a row of settings to the creation of a volume, if it needs one. */
-    static Decision addTo(Decision creation, VolumeSettings settings) {
+    static Plan addTo(Plan creation, VolumeSettings settings) {
         if (!(creation instanceof Proposed(Event.VolumeCreated created))) {
             return creation;
         }

@@ -1,9 +1,8 @@
 package io.ashlar.metadata.catalog.plan;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.event.Event;
@@ -22,10 +21,9 @@ import java.util.stream.Collectors;
  * snapshot that was requested but not yet taken.
  */
 final class SnapshotGroupPlans {
-
     private SnapshotGroupPlans() {}
 
-    static Decision advance(TablesView tables, Command.AdvanceSnapshot c) {
+    static Plan advance(TablesView tables, Command.AdvanceSnapshot c) {
         SnapshotRow row =
                 SnapshotGroups.planned(tables, c.volume(), c.snapshot())
                         .orElseThrow(() ->
@@ -57,10 +55,10 @@ final class SnapshotGroupPlans {
                 new Event.SnapshotAdvanced(c.volume(), c.snapshot(), c.epoch(), c.stage()));
     }
 
-    static Decision giveUp(TablesView tables, Command.GiveUpSnapshot c) {
+    static Plan giveUp(TablesView tables, Command.GiveUpSnapshot c) {
         Optional<SnapshotRow> row = SnapshotGroups.planned(tables, c.volume(), c.snapshot());
         if (row.isEmpty()) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         String missing =
                 SnapshotGroups.withGroup(tables, row.get()).stream()

@@ -5,8 +5,8 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
@@ -28,7 +28,6 @@ import java.util.Optional;
  * into log events.
  */
 public final class SnapshotPlans {
-
     /** The maximum number of snapshots of a volume. It bounds the size of a volume's view. */
     public static final int MAX_PER_VOLUME = FlattenRule.MAX_SNAPSHOTS;
 
@@ -40,7 +39,7 @@ public final class SnapshotPlans {
 
     private SnapshotPlans() {}
 
-    static Decision plan(TablesView tables, LeaderView leader, Command.PlanSnapshots c) {
+    static Plan plan(TablesView tables, LeaderView leader, Command.PlanSnapshots c) {
         Optional<VolumeId> made = tables.requests().get(c.request());
         if (made.isPresent()) {
             return new Answered(repeated(tables, c, made.get().value()));
@@ -155,7 +154,7 @@ public final class SnapshotPlans {
         }
     }
 
-    static Decision taken(TablesView tables, LeaderView leader, Command.SnapshotTaken c) {
+    static Plan taken(TablesView tables, LeaderView leader, Command.SnapshotTaken c) {
         SnapshotRow row =
                 Views.snapshot(tables, c.volume(), c.snapshot())
                         .orElseThrow(() ->
@@ -163,7 +162,7 @@ public final class SnapshotPlans {
                                         "volume %s has no snapshot %s"
                                                 .formatted(c.volume(), c.snapshot())));
         if (!row.cuts().isEmpty() && row.cuts().equals(c.cuts())) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         VolumeRow volume = tables.volumes().require(c.volume());
         if (!SnapshotGroups.mayRecordPoint(row, c.epoch()) || volume.lease().epoch() != c.epoch()) {
@@ -189,7 +188,7 @@ public final class SnapshotPlans {
      * planned size, it would omit earlier writes to the added range, and no later list of changed
      * blocks would include those writes either.
      */
-    private static Decision takenAfterGrowth(
+    private static Plan takenAfterGrowth(
             VolumeRow volume, SnapshotRow row, Command.SnapshotTaken c) {
         // If the volume changed during this epoch, the tables do not show which size its
         // coordinator is using. The epoch is about to end anyway, so the next epoch takes the
@@ -218,7 +217,7 @@ public final class SnapshotPlans {
                         .equals(volume.extents().subList(0, cuts.size()));
     }
 
-    static Decision delete(TablesView tables, Command.DeleteSnapshot c) {
+    static Plan delete(TablesView tables, Command.DeleteSnapshot c) {
         VolumeRow volume = Views.namedOrRetained(tables, c.volume());
         SnapshotRow row = snapshot(tables, volume, c.name());
         return new Proposed(new Event.SnapshotDeleted(volume.id(), row.id()));

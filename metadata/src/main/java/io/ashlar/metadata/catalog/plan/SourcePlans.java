@@ -4,10 +4,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SourceRule;
@@ -29,21 +27,18 @@ import java.util.stream.Stream;
 
 /** Validates the commands of external sources, and turns them into log events. */
 final class SourcePlans {
-
-    private static final Decision DONE = new Answered(new Answer.Done());
-
     private SourcePlans() {}
 
     /** Adds the source to the planned creation of its volume. */
-    static Decision create(
+    static Plan create(
             TablesView tables,
             LeaderView leader,
             Command.CreateFromSource c,
-            Function<Command, Decision> planner) {
+            Function<Command, Plan> planner) {
         if (!(c.creation() instanceof Command.CreateVolume)) {
             throw Refusal.invalid("only a new, empty volume can have an external source");
         }
-        Decision creation = planner.apply(c.creation());
+        Plan creation = planner.apply(c.creation());
         if (!(creation instanceof Proposed(Event event))) {
             return creation;
         }
@@ -112,10 +107,10 @@ final class SourcePlans {
         }
     }
 
-    static Decision claim(TablesView tables, Command.ClaimSource c) {
+    static Plan claim(TablesView tables, Command.ClaimSource c) {
         SourceRow row = existing(tables, c.volume());
         if (row.claim().equals(Optional.of(c.claim()))) {
-            return DONE;
+            return Plan.DONE;
         }
         if (row.version() != c.version() || tables.runners().get(c.claim().runner()).isEmpty()) {
             throw Refusal.conflict("the source has changed, or the runner has no session");
@@ -123,16 +118,18 @@ final class SourcePlans {
         return change(row, row.claimedBy(c.claim()));
     }
 
-    static Decision report(TablesView tables, Command.ReportSource c) {
+    static Plan report(TablesView tables, Command.ReportSource c) {
         SourceRow row = existing(tables, c.volume());
         if (!row.claim().equals(Optional.of(c.claim()))) {
             throw Refusal.conflict("another runner has claimed the source");
         }
         check(c.progress());
-        return row.progress().equals(c.progress()) ? DONE : change(row, row.with(c.progress()));
+        return row.progress().equals(c.progress())
+                ? Plan.DONE
+                : change(row, row.with(c.progress()));
     }
 
-    static Decision change(TablesView tables, Command.ChangeSource c) {
+    static Plan change(TablesView tables, Command.ChangeSource c) {
         SourceRow row = existing(tables, c.volume());
         RewriteSource before = row.source();
         boolean sameContent =
@@ -144,32 +141,32 @@ final class SourcePlans {
                     "the new source of volume '%s' has other content"
                             .formatted(Views.name(tables, c.volume())));
         }
-        return before.equals(c.source()) ? DONE : change(row, row.with(c.source()));
+        return before.equals(c.source()) ? Plan.DONE : change(row, row.with(c.source()));
     }
 
-    private static Decision change(SourceRow row, SourceRow next) {
+    private static Plan change(SourceRow row, SourceRow next) {
         return new Proposed(
                 new Event.SourceChanged(row.volume(), row.version(), Optional.of(next)));
     }
 
-    static Decision abandon(TablesView tables, Command.AbandonSource c) {
+    static Plan abandon(TablesView tables, Command.AbandonSource c) {
         return SourceRule.of(tables, c.volume()).isPresent()
                 ? new Proposed(new Event.SourceAbandoned(c.volume()))
-                : DONE;
+                : Plan.DONE;
     }
 
-    static Decision remove(TablesView tables, Command.RemoveSource c) {
+    static Plan remove(TablesView tables, Command.RemoveSource c) {
         SourceRule.busy(tables, c.volume())
                 .ifPresent(reason -> {
                     throw Refusal.inUse(reason);
                 });
         return tables.table(Schema.SOURCES)
                 .get(c.volume())
-                .<Decision>map(row ->
+                .<Plan>map(row ->
                         new Proposed(
                                 new Event.SourceChanged(
                                         row.volume(), row.version(), Optional.empty())))
-                .orElse(DONE);
+                .orElse(Plan.DONE);
     }
 
     private static SourceRow existing(TablesView tables, VolumeId volume) {

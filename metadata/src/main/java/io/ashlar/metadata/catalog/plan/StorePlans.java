@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.StoreRule;
@@ -16,11 +15,10 @@ import java.util.Optional;
 /** Validates the commands for registered backup stores, and turns them into log events. */
 final class StorePlans {
     private static final int MAX_SEALED_LENGTH = 64 << 10;
-    private static final Decision DONE = new Decision.Answered(new Answer.Done());
 
     private StorePlans() {}
 
-    static Decision set(TablesView tables, Command.SetStore c) {
+    static Plan set(TablesView tables, Command.SetStore c) {
         StoreRow row = c.row();
         VolumePlans.checkName("store", row.name());
         JobPlans.checkText("the store's location", row.location());
@@ -34,14 +32,14 @@ final class StorePlans {
                     throw Refusal.conflict(reason);
                 });
         return tables.table(Schema.STORES).get(row.name()).equals(Optional.of(row))
-                ? DONE
-                : new Decision.Proposed(new Event.StoreSet(row));
+                ? Plan.DONE
+                : new Plan.Proposed(new Event.StoreSet(row));
     }
 
-    static Decision remove(TablesView tables, Command.RemoveStore c) {
+    static Plan remove(TablesView tables, Command.RemoveStore c) {
         Optional<StoreRow> row = tables.table(Schema.STORES).get(c.name());
         if (row.isEmpty()) {
-            return DONE;
+            return Plan.DONE;
         }
         if (!row.get().keyId().equals(c.keyId())) {
             throw Refusal.conflict(
@@ -51,7 +49,7 @@ final class StorePlans {
                 .ifPresent(reason -> {
                     throw new Refusal(ErrorCode.IN_USE, reason);
                 });
-        return new Decision.Proposed(new Event.StoreRemoved(c.name(), c.keyId()));
+        return new Plan.Proposed(new Event.StoreRemoved(c.name(), c.keyId()));
     }
 
     /** Refuses a task that names an unknown store, or that omits the key of a registered one. */

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.plan.Decision.Answered;
-import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.plan.Plan.Answered;
+import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
@@ -23,13 +23,12 @@ import java.util.regex.Pattern;
  * Validates the commands that create, renew or revoke an API token, and turns them into log events.
  */
 final class TokenPlans {
-
     private static final Duration MAX_LIFETIME = Duration.ofDays(3650);
     private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
     private TokenPlans() {}
 
-    static Decision create(TablesView tables, LeaderView leader, Command.CreateToken c) {
+    static Plan create(TablesView tables, LeaderView leader, Command.CreateToken c) {
         check(c);
         long now = leader.clockMillis();
         List<TokenRow> all = tables.tokens().rows();
@@ -103,7 +102,7 @@ final class TokenPlans {
         }
     }
 
-    static Decision renew(TablesView tables, LeaderView leader, Command.RenewToken c) {
+    static Plan renew(TablesView tables, LeaderView leader, Command.RenewToken c) {
         TokenRow token = named(tables, c.name());
         long now = leader.clockMillis();
         return c.force() || token.renewalDue(now)
@@ -111,7 +110,7 @@ final class TokenPlans {
                 : new Answered(TokenRule.answer(tables, List.of(token), now));
     }
 
-    static Decision revoke(TablesView tables, Command.RevokeToken c) {
+    static Plan revoke(TablesView tables, Command.RevokeToken c) {
         return new Proposed(new Event.TokenRevoked(named(tables, c.name()).id()));
     }
 

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.catalog.plan;
 
-import static io.ashlar.metadata.catalog.plan.Decision.Answered;
-import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import static io.ashlar.metadata.catalog.plan.Plan.Answered;
+import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
@@ -32,7 +32,6 @@ import java.util.stream.LongStream;
 
 /** Validates the commands that create a volume, and turns them into log events. */
 final class VolumePlans {
-
     static final long MIN_EXTENT = 1L << 20;
 
     /** The largest extent whose blocks a resync can list in one message between servers. */
@@ -46,13 +45,13 @@ final class VolumePlans {
 
     private VolumePlans() {}
 
-    static Decision create(TablesView tables, LeaderView leader, Command.CreateVolume c) {
+    static Plan create(TablesView tables, LeaderView leader, Command.CreateVolume c) {
         return repeated(tables, c.request(), c.name())
                 .orElseGet(() -> create(tables, leader, c, Optional.empty()));
     }
 
     /** Returns the answer to a repeated request, or empty if the request is new. */
-    static Optional<Decision> repeated(TablesView tables, UUID request, String name) {
+    static Optional<Plan> repeated(TablesView tables, UUID request, String name) {
         return tables.requests()
                 .get(request)
                 .map(id ->
@@ -64,7 +63,7 @@ final class VolumePlans {
     }
 
     /** Plans a request that is not a repetition. */
-    static Decision create(
+    static Plan create(
             TablesView tables, LeaderView leader, Command.CreateVolume c, Optional<Origin> origin) {
         checkName("volume", c.name());
         checkUnused(tables, c.name());

@@ -9,11 +9,11 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Indexes;
-import io.ashlar.metadata.catalog.Outcome;
-import io.ashlar.metadata.catalog.Plan;
-import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.catalog.Reader;
+import io.ashlar.metadata.catalog.apply.Indexes;
+import io.ashlar.metadata.catalog.apply.Outcome;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.MarkCodec;
@@ -391,7 +391,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
                     new Reply.Answered(leadership.heard(query).orElseGet(() -> read(query)));
             case Ask.Decide(Command command) -> {
                 GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
-                yield switch (tables.read(view -> Planner.plan(view, group, command))) {
+                yield switch (tables.read(view -> Planner.plan(view, group.view(), command))) {
                     case Plan.Answered(Answer answer) -> new Reply.Answered(answer);
                     case Plan.Proposed _ -> new Reply.Stale();
                 };

@@ -2,8 +2,8 @@ package io.ashlar.metadata.raft.machine;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Plan;
-import io.ashlar.metadata.catalog.Planner;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
@@ -51,7 +51,7 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         List<Stamped> events = new ArrayList<>();
         for (int i = 0; i < commands.size() && budget > 0; i++) {
             switch (Planner.plan(
-                    tables, group.making(proposals.inFlightUsage()), commands.get(i))) {
+                    tables, group.making(proposals.inFlightUsage()).view(), commands.get(i))) {
                 case Plan.Proposed(Event event) -> {
                     Proposals.Proposal proposal = proposals.begin(event, nanos);
                     plans.add(Optional.of(proposal));

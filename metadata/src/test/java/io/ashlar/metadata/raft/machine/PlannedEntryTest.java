@@ -10,7 +10,7 @@ import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Outcome;
+import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.table.Tables;

@@ -12,8 +12,8 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Plan;
-import io.ashlar.metadata.catalog.Planner;
+import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.table.TablesView;
@@ -35,7 +35,7 @@ class ProposalsTest {
         Plan plan =
                 Planner.plan(
                         tables,
-                        GROUP.making(proposals.inFlightUsage()),
+                        GROUP.making(proposals.inFlightUsage()).view(),
                         createVolume(volume, GIB, mirrors));
         return ((Plan.Proposed) plan).event();
     }
@@ -70,7 +70,7 @@ class ProposalsTest {
     void aVolumeThatStartsWithFewerMirrorsUsesOnlyThose() {
         Catalog catalog = catalog(3);
         catalog.submit(new Command.ExpireServer(Cluster.server(3), 1));
-        Plan plan = Planner.plan(catalog.tables(), GROUP, createVolume("db", GIB, 3));
+        Plan plan = Planner.plan(catalog.tables(), GROUP.view(), createVolume("db", GIB, 3));
 
         proposals.begin(((Plan.Proposed) plan).event(), 0);
 

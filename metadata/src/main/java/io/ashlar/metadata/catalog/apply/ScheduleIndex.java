@@ -1,4 +1,4 @@
-package io.ashlar.metadata.catalog;
+package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  * affect. In each method, an empty value means that the row does not exist.
  */
 final class ScheduleIndex {
-
     /** What the indexes need of a schedule. */
     private record Indexed(
             long id, String counter, List<VolumeId> volumes, int keep, boolean failing) {

@@ -1,4 +1,4 @@
-package io.ashlar.metadata.catalog;
+package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -14,7 +14,6 @@ import java.util.TreeMap;
 
 /** Maintains the index {@code published}: the volumes and snapshots of each NVMe host. */
 final class HostIndex {
-
     private HostIndex() {}
 
     /** Updates the index after a volume's row changed. Empty means that it does not exist. */

@@ -1,9 +1,10 @@
-package io.ashlar.metadata.catalog;
+package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.api.Answer;
 
 /** The result of applying an event from the Raft log to the tables. */
 public sealed interface Outcome {
+    Outcome DONE = new Applied(new Answer.Done());
 
     /**
      * The preconditions held, and the rows are written. For a batch of in-sync set changes, the

@@ -9,22 +9,24 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
 /**
- * The leader's decision on a command: either an immediate answer, or an event to append to the Raft
- * log. The parent package converts it to its public {@code Plan}.
+ * The leader's decision on a command, based on the current tables: either an immediate answer, or
+ * an event to append to the Raft log.
  */
-public sealed interface Decision {
+public sealed interface Plan {
+    /** The plan of a command that succeeds without a change. */
+    Plan DONE = new Answered(new Answer.Done());
 
     /**
      * The command is answered without changing the tables, because it is a repetition, has no
      * effect, or is rejected.
      */
-    record Answered(Answer answer) implements Decision {}
+    record Answered(Answer answer) implements Plan {}
 
     /** The event must be appended to the log. Applying it yields the answer. */
-    record Proposed(Event event) implements Decision {}
+    record Proposed(Event event) implements Plan {}
 
     /** Proposes an event, or throws a {@link Refusal} if it conflicts with a rewrite or a hold. */
-    static Decision unlessConflict(TablesView tables, LeaderView leader, Event event) {
+    static Plan unlessConflict(TablesView tables, LeaderView leader, Event event) {
         Optional<Answer.Rejected> conflict =
                 Conflicts.whenPlanned(tables, event, leader.clockMillis());
         if (conflict.isPresent()) {

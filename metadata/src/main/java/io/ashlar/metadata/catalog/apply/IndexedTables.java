@@ -1,4 +1,4 @@
-package io.ashlar.metadata.catalog;
+package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.NewsRange;

@@ -1,4 +1,4 @@
-package io.ashlar.metadata.catalog;
+package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ExtentId;
@@ -47,7 +47,6 @@ import java.util.TreeSet;
  * </ul>
  */
 public final class Indexes {
-
     private final Tables tables;
 
     /**

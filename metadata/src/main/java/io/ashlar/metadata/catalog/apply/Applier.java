@@ -1,27 +1,35 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
-import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
-/** Routes each event to the class that checks its preconditions and writes its rows. */
-public final class EventApplier {
-
-    private EventApplier() {}
+/**
+ * Applies events to the tables: checks their preconditions, writes their rows and updates the
+ * indexes.
+ *
+ * <p>The result is the same on every metadata peer and in every version, so it depends on no
+ * policy, clock or randomness. An exception, for example for a missing row, means a broken
+ * invariant, and the caller must halt.
+ */
+public final class Applier {
+    private Applier() {}
 
     /** Applies an event. A stale event leaves the tables unchanged. */
-    public static ApplyResult apply(Tables tables, Event event) {
+    public static Outcome apply(Tables tables, Event event) {
+        return checked(new IndexedTables(tables), event);
+    }
+
+    private static Outcome checked(Tables tables, Event event) {
         return Conflicts.whenApplied(tables, event)
-                .<ApplyResult>map(conflict -> new Stale(conflict.message()))
+                .<Outcome>map(conflict -> new Stale(conflict.message()))
                 .orElseGet(() -> dispatch(tables, event));
     }
 
-    private static ApplyResult dispatch(Tables tables, Event event) {
+    private static Outcome dispatch(Tables tables, Event event) {
         return switch (event) {
             case Event.ClusterFormed e -> formed(tables, e);
             case Event.VersionRaised e -> raised(tables, e.versionLevel());
@@ -54,7 +62,7 @@ public final class EventApplier {
             case Event.VolumeSettingsChanged e -> SettingsChanges.changed(tables, e);
             case Event.CreatedWithSettings e -> SettingsChanges.created(tables, e);
             case Event.CreatedFromSource e ->
-                    SourceChanges.created(tables, e.row(), apply(tables, e.creation()));
+                    SourceChanges.created(tables, e.row(), checked(tables, e.creation()));
             case Event.SourceChanged e -> SourceChanges.changed(tables, e);
             case Event.SourceAbandoned e -> SourceChanges.abandoned(tables, e);
             case Event.DeletionConfigured e -> DeletionChanges.configured(tables, e);
@@ -118,7 +126,7 @@ public final class EventApplier {
             case Event.TokenRenewed e -> TokenChanges.renewed(tables, e);
             case Event.TokenRevoked e -> TokenChanges.revoked(tables, e);
             case Event.Delegated e ->
-                    TokenChanges.delegated(tables, e, () -> apply(tables, e.change()));
+                    TokenChanges.delegated(tables, e, () -> checked(tables, e.change()));
             case Event.Conditional e -> conditional(tables, e);
             case Event.RequestRecorded e -> TokenChanges.recorded(tables, e);
             case Event.OperationStarted e -> OperationChanges.started(tables, e);
@@ -135,12 +143,12 @@ public final class EventApplier {
             case Event.CertificatesReported e -> CertificateChanges.reported(tables, e);
             case Event.SettingsChanged e -> {
                 tables.putCluster(tables.cluster().withSettings(e.settings()));
-                yield new Applied(new Answer.Done());
+                yield Outcome.DONE;
             }
         };
     }
 
-    private static ApplyResult formed(Tables tables, Event.ClusterFormed e) {
+    private static Outcome formed(Tables tables, Event.ClusterFormed e) {
         if (tables.cluster().id().isPresent()) {
             return new Stale("the cluster is formed");
         }
@@ -148,17 +156,17 @@ public final class EventApplier {
         return raised(tables, e.versionLevel());
     }
 
-    private static ApplyResult raised(Tables tables, int level) {
+    private static Outcome raised(Tables tables, int level) {
         tables.putTally(tables.tally().withLevel(level));
-        return new Applied(new Answer.Done());
+        return Outcome.DONE;
     }
 
-    private static ApplyResult conditional(Tables tables, Event.Conditional e) {
+    private static Outcome conditional(Tables tables, Event.Conditional e) {
         return tables.volumes()
                         .get(e.expected().id())
                         .map(VolumeVersion::of)
                         .equals(Optional.of(e.expected()))
-                ? apply(tables, e.change())
+                ? checked(tables, e.change())
                 : new Stale("volume " + e.expected().id() + " changed");
     }
 }

@@ -1,9 +1,8 @@
 package io.ashlar.metadata.catalog.plan;
 
-import static io.ashlar.metadata.catalog.plan.Decision.Answered;
-import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import static io.ashlar.metadata.catalog.plan.Plan.Answered;
+import static io.ashlar.metadata.catalog.plan.Plan.Proposed;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -12,15 +11,21 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.table.TablesView;
 
-/** Routes each command to the class that validates it and builds its event. */
-public final class CommandPlanner {
-
-    private CommandPlanner() {}
+/**
+ * Validates a command and turns it into an event for the Raft log, or answers it directly if it
+ * changes nothing. This step is called planning.
+ *
+ * <p>It runs on the leader and sees only the entries that are already applied. Another command in
+ * flight may invalidate the plan, so each event carries preconditions that are checked when it is
+ * applied. All policy decisions are made here, and none when it is applied.
+ */
+public final class Planner {
+    private Planner() {}
 
     /** Plans a command. Only reads the tables; an invalid command yields a rejection. */
-    public static Decision plan(TablesView tables, LeaderView leader, Command command) {
+    public static Plan plan(TablesView tables, LeaderView leader, Command command) {
         try {
-            Decision plan = checked(tables, leader, command);
+            Plan plan = checked(tables, leader, command);
             if (plan instanceof Proposed(Event event)) {
                 VersionRule.check(tables, event);
             }
@@ -31,14 +36,14 @@ public final class CommandPlanner {
     }
 
     /** Plans a command, and refuses it if its event conflicts with a rewrite or a hold. */
-    private static Decision checked(TablesView tables, LeaderView leader, Command command) {
-        Decision plan = dispatch(tables, leader, command);
+    private static Plan checked(TablesView tables, LeaderView leader, Command command) {
+        Plan plan = dispatch(tables, leader, command);
         return plan instanceof Proposed(Event event)
-                ? Decision.unlessConflict(tables, leader, event)
+                ? Plan.unlessConflict(tables, leader, event)
                 : plan;
     }
 
-    private static Decision dispatch(TablesView tables, LeaderView leader, Command command) {
+    private static Plan dispatch(TablesView tables, LeaderView leader, Command command) {
         return switch (command) {
             case Command.CreateVolume c ->
                     SettingsPlans.addTo(
@@ -177,26 +182,26 @@ public final class CommandPlanner {
             case Command.SwitchBalancer c -> MovePlans.switchBalancer(tables, c);
             case Command.Configure c ->
                     tables.cluster().settings().equals(c.settings())
-                            ? new Answered(new Answer.Done())
+                            ? Plan.DONE
                             : new Proposed(new Event.SettingsChanged(c.settings()));
         };
     }
 
-    private static Decision formCluster(TablesView tables, Command.FormCluster c) {
+    private static Plan formCluster(TablesView tables, Command.FormCluster c) {
         if (tables.cluster().id().isEmpty()) {
             return new Proposed(
                     new Event.ClusterFormed(c.cluster(), ClusterVersion.LATEST.level()));
         }
         if (tables.cluster().id().get().equals(c.cluster())) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         throw Refusal.conflict("the cluster is " + tables.cluster().id().get() + " already");
     }
 
-    private static Decision finalizeUpgrade(
+    private static Plan finalizeUpgrade(
             TablesView tables, LeaderView leader, Command.FinalizeUpgrade c) {
         if (tables.version() == ClusterVersion.LATEST) {
-            return new Answered(new Answer.Done());
+            return Plan.DONE;
         }
         VersionRule.checkUpgraded(tables, leader, c.force());
         return new Proposed(new Event.VersionRaised(ClusterVersion.LATEST.level()));
