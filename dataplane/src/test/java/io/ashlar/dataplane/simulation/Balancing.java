@@ -8,10 +8,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Repairs;
-import io.ashlar.metadata.catalog.periodic.Balancer;
+import io.ashlar.metadata.catalog.balance.Balancer;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -97,7 +97,7 @@ final class Balancing {
     void plan(Repairs repairs) {
         long now = world.eventQueue().now();
         if (!enabled) {
-            repairs.due(tables(), now).forEach(world.metadata()::own);
+            repairs.due(tables(), LeaderView.NOTHING, now).forEach(world.metadata()::own);
             return;
         }
         Map<ServerId, ServerReport> reports =
@@ -106,17 +106,17 @@ final class Balancing {
         moves.stream().filter(move -> hasCause(move, reports)).forEach(troubled::add);
         repairs.due(
                         tables(),
-                        new Observed(world.injector().repairsSee(reports), Set.of(), Map.of()),
+                        LeaderView.of(world.injector().repairsSee(reports), Set.of(), Map.of(), 0),
                         now)
                 .forEach(world.metadata()::own);
         moves.removeIf(move -> hasEnded(move, reports));
         if (!over) {
-            Observed observed =
-                    new Observed(
-                            reports, Set.of(), Map.of("leader", ClusterVersion.LATEST.level()));
+            LeaderView observed =
+                    LeaderView.of(
+                            reports, Set.of(), Map.of("leader", ClusterVersion.LATEST.level()), 0);
             GroupState group =
                     new GroupState(List.of("leader"), "leader", 0, MetadataGroup.SESSION, observed);
-            balancer.due(tables(), group, now * SPEED_UP)
+            balancer.due(tables(), group.view(), now * SPEED_UP)
                     .forEach(move -> start((Command.MoveMirrors) move));
             operate();
         }

@@ -5,7 +5,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Handovers;
-import io.ashlar.metadata.catalog.Observed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MaintenanceWindow.Check;
 import io.ashlar.metadata.model.ServerState;
@@ -145,7 +145,7 @@ final class MaintenanceOperator {
             for (Answer.Handover order :
                     handovers.of(
                             world.metadata().tables(),
-                            Observed.NOTHING,
+                            LeaderView.NOTHING,
                             holder.server().id(),
                             eventQueue.now())) {
                 if (order.volume().equals(holder.volume().id())) {

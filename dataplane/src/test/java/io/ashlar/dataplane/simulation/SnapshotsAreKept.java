@@ -4,8 +4,8 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
-import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.periodic.SpaceRelief;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.KnownSizes;
@@ -62,7 +62,7 @@ final class SnapshotsAreKept implements Checker {
         }
     }
 
-    private Observed fullDevices() {
+    private LeaderView fullDevices() {
         Map<ServerId, ServerReport> reports = new HashMap<>();
         for (DeviceRow device : tables().devices().rows()) {
             var space = new ServerReport.DeviceSpace(device.id(), DEVICE_BYTES, 0);
@@ -72,7 +72,7 @@ final class SnapshotsAreKept implements Checker {
                             .withAbilities(ServerReport.ABILITIES)
                             .withLoad(ServerLoad.NONE.withSizes(new Sizes())));
         }
-        return new Observed(reports, Set.of(), Map.of());
+        return LeaderView.of(reports, Set.of(), Map.of(), 0);
     }
 
     /** Each snapshot has data of its own in every mirror. */

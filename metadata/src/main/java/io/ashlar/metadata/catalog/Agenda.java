@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.query.ServerSpace;
 import io.ashlar.metadata.catalog.rules.EndedSnapshots;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceRow;
@@ -58,26 +59,20 @@ public record Agenda(
     public record Basis(
             long appliedIndex, Set<ServerId> cutOff, Map<ServerId, Set<MasterId>> keys) {
         /** Returns the inputs for tables at this log index. */
-        public static Basis of(long appliedIndex, Observed observed) {
+        public static Basis of(long appliedIndex, LeaderView leader) {
             Map<ServerId, Set<MasterId>> keys = new HashMap<>();
-            observed.reports().forEach((server, report) -> keys.put(server, report.masterKeys()));
-            return new Basis(appliedIndex, observed.cutOff(), keys);
+            leader.reports().forEach((server, report) -> keys.put(server, report.masterKeys()));
+            return new Basis(appliedIndex, leader.cutOff(), keys);
         }
     }
 
-    /** Computes the agenda from tables that have applied at least this log index. */
-    public static Agenda of(
-            TablesView tables, Observed observed, long appliedIndex, Optional<Agenda> before) {
-        return of(tables, observed, appliedIndex, before, observed.view().avoided());
-    }
-
     /**
-     * Computes the agenda. A change of what coordinators avoid counts as a change of the servers
-     * table.
+     * Computes the agenda from tables that have applied at least this log index. A change of what
+     * coordinators avoid counts as a change of the servers table.
      */
     public static Agenda of(
             TablesView tables,
-            Observed observed,
+            LeaderView leader,
             long appliedIndex,
             Optional<Agenda> before,
             Avoided avoidedBefore) {
@@ -87,12 +82,11 @@ public record Agenda(
                 before.map(last ->
                                 last.servers.equals(servers)
                                                 && last.slow.equals(slow)
-                                                && avoidedBefore.equals(observed.view().avoided())
+                                                && avoidedBefore.equals(leader.avoided())
                                         ? last.serversSince
                                         : Math.max(appliedIndex, last.serversSince + 1))
                         .orElse(appliedIndex);
-        Set<ServerId> called =
-                new HashSet<>(CoordinatorWork.serversWithWork(tables, observed.view()));
+        Set<ServerId> called = new HashSet<>(CoordinatorWork.serversWithWork(tables, leader));
         called.addAll(ServerSpace.reserving(tables));
         return new Agenda(
                 called,

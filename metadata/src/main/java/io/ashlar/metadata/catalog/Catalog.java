@@ -9,6 +9,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
@@ -42,12 +43,7 @@ public final class Catalog implements MetadataClient {
 
     /** Forms a cluster with a session term of two seconds. */
     public Catalog(ClusterId cluster) {
-        this(cluster, Duration.ofSeconds(2));
-    }
-
-    /** Forms a cluster. */
-    public Catalog(ClusterId cluster, Duration sessionTerm) {
-        this(cluster, sessionTerm, () -> 0);
+        this(cluster, Duration.ofSeconds(2), () -> 0);
     }
 
     /**
@@ -119,11 +115,10 @@ public final class Catalog implements MetadataClient {
                 "catalog",
                 applied,
                 sessionTerm,
-                new Observed(
+                LeaderView.of(
                                 reports,
                                 Reachability.cutOff(tables, reports),
                                 Map.of(PEER, ClusterVersion.LATEST.level()),
-                                Map.of(),
                                 nowMillis)
                         .withImpairments(reachability.impairments(tables)));
     }

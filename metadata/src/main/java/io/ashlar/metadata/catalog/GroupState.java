@@ -1,11 +1,8 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
-import io.ashlar.metadata.model.Usage;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The state of the metadata group that the leader needs, in addition to the tables, to validate
@@ -23,7 +20,7 @@ public record GroupState(
         String leader,
         long appliedIndex,
         Duration sessionTerm,
-        Observed observed,
+        LeaderView observed,
         long clockMillis) {
 
     /** Creates the state at the time of the observations. */
@@ -32,29 +29,8 @@ public record GroupState(
             String leader,
             long appliedIndex,
             Duration sessionTerm,
-            Observed observed) {
+            LeaderView observed) {
         this(peers, leader, appliedIndex, sessionTerm, observed, observed.nowMillis());
-    }
-
-    /** Creates the state of a leader that has no observations yet. */
-    public GroupState(List<String> peers, String leader, long appliedIndex, Duration sessionTerm) {
-        this(peers, leader, appliedIndex, sessionTerm, Observed.NOTHING);
-    }
-
-    /**
-     * Returns a copy that includes the space that volume creations in flight will take on each
-     * device.
-     */
-    public GroupState making(Map<DeviceId, Usage> underWay) {
-        return underWay.isEmpty()
-                ? this
-                : new GroupState(
-                        peers,
-                        leader,
-                        appliedIndex,
-                        sessionTerm,
-                        observed.with(underWay),
-                        clockMillis);
     }
 
     /** Copies the list. */
@@ -63,6 +39,6 @@ public record GroupState(
     }
 
     public LeaderView view() {
-        return observed.view(peers, clockMillis);
+        return observed.at(peers, clockMillis);
     }
 }

@@ -5,6 +5,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.KeyHolders;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.LeaseAvoidance;
 import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -53,22 +54,19 @@ public final class Handovers {
 
     private final Map<VolumeId, Request> wanted = new HashMap<>();
 
-    /** Creates a tracker without requests. */
-    public Handovers() {}
-
     /**
      * Validates a request and chooses the target server. If the volume is already on the target,
      * the answer has that server as both source and target, so that a repeated request succeeds.
      */
-    static Answer plan(TablesView tables, Observed observed, Query.WantHandover query) {
+    static Answer plan(TablesView tables, LeaderView leader, Query.WantHandover query) {
         try {
-            return planned(tables, observed, query);
+            return planned(tables, leader, query);
         } catch (Refusal refusal) {
             return refusal.answer();
         }
     }
 
-    private static Answer planned(TablesView tables, Observed observed, Query.WantHandover query) {
+    private static Answer planned(TablesView tables, LeaderView leader, Query.WantHandover query) {
         VolumeRow volume = Views.named(tables, query.volume());
         if (LeaseRule.basis(tables, volume.lease()).isPresent()) {
             throw Refusal.conflict(
@@ -78,7 +76,7 @@ public final class Handovers {
         ServerId from = volume.lease().holder().orElseThrow().server();
         ServerId to =
                 query.to()
-                        .or(() -> target(tables, observed, volume, from))
+                        .or(() -> target(tables, leader, volume, from))
                         .orElseThrow(() ->
                                 Refusal.unavailable(
                                         "no other server can take volume '%s': it must be alive, reachable, not draining and not in maintenance mode, and have the volume's master key if there is one"
@@ -94,18 +92,18 @@ public final class Handovers {
             throw Refusal.conflict(
                     "server '%s' is in maintenance mode; choose another".formatted(to));
         }
-        if (!to.equals(from) && LeaseAvoidance.forbids(tables, observed.view(), volume, to)) {
+        if (!to.equals(from) && LeaseAvoidance.forbids(tables, leader, volume, to)) {
             throw Refusal.conflict(
                     "server '%s' is impaired or cut off, as 'ashlar explain' shows; choose another"
                             .formatted(to));
         }
-        KeyHolders.check(observed.reports(), volume, to);
+        KeyHolders.check(leader.reports(), volume, to);
         return new Answer.Handover(volume.id(), volume.lease().epoch(), from, to);
     }
 
     /** Chooses among the other servers that can take the volume. */
     private static Optional<ServerId> target(
-            TablesView tables, Observed observed, VolumeRow volume, ServerId from) {
+            TablesView tables, LeaderView leader, VolumeRow volume, ServerId from) {
         Set<ServerId> mirrors = new HashSet<>();
         for (var id : volume.extents()) {
             ExtentRow extent = tables.extents().require(id);
@@ -114,18 +112,18 @@ public final class Handovers {
             }
         }
         List<ServerRow> able =
-                candidates(tables, observed, from)
-                        .filter(row -> KeyHolders.canServe(observed.reports(), volume, row.id()))
+                candidates(tables, leader, from)
+                        .filter(row -> KeyHolders.canServe(leader.reports(), volume, row.id()))
                         .toList();
         return new CoordinatorChoice(volume.id(), Optional.empty(), mirrors)
-                .best(LeaseAvoidance.preferred(tables, observed.view(), volume, able));
+                .best(LeaseAvoidance.preferred(tables, leader, volume, able));
     }
 
     /** A lease holder can hand a volume over only to a server that it reaches. */
     private static Stream<ServerRow> candidates(
-            TablesView tables, Observed observed, ServerId from) {
+            TablesView tables, LeaderView leader, ServerId from) {
         List<ServerId> unreached =
-                observed.reports().getOrDefault(from, ServerReport.NONE).unreached().stream()
+                leader.reports().getOrDefault(from, ServerReport.NONE).unreached().stream()
                         .filter(other ->
                                 tables.servers()
                                         .get(other.server())
@@ -135,7 +133,7 @@ public final class Handovers {
                         .toList();
         return tables.servers().rows().stream()
                 .filter(ServerRow::inService)
-                .filter(row -> !row.id().equals(from) && !observed.cutOff().contains(row.id()))
+                .filter(row -> !row.id().equals(from) && !leader.cutOff().contains(row.id()))
                 .filter(row -> !unreached.contains(row.id()));
     }
 
@@ -149,11 +147,11 @@ public final class Handovers {
     /**
      * Returns the handovers that a server must perform, and drops completed or expired requests.
      *
-     * @param observed the leader's observations, which keep unreachable servers from being chosen
-     *     as targets of a drain
+     * @param leader the leader's observations, which keep unreachable servers from being chosen as
+     *     targets of a drain
      */
     public List<Answer.Handover> of(
-            TablesView tables, Observed observed, ServerId holder, long now) {
+            TablesView tables, LeaderView leader, ServerId holder, long now) {
         wanted.values()
                 .removeIf(w ->
                         now - w.at() > REQUEST_TIMEOUT_NANOS || !current(tables, w.handover()));
@@ -166,13 +164,9 @@ public final class Handovers {
                 .get(holder)
                 .filter(row -> row.draining() || row.inMaintenance())
                 .isPresent()) {
-            leaving(tables, observed, holder, _ -> true).forEach(handovers::add);
-        } else if (LeaseAvoidance.isAvoided(observed.view(), holder)) {
-            leaving(
-                            tables,
-                            observed,
-                            holder,
-                            LeaseAvoidance.forbidden(tables, observed.view(), holder))
+            leaving(tables, leader, holder, _ -> true).forEach(handovers::add);
+        } else if (LeaseAvoidance.isAvoided(leader, holder)) {
+            leaving(tables, leader, holder, LeaseAvoidance.forbidden(tables, leader, holder))
                     .forEach(handovers::add);
         }
         return handovers;
@@ -184,14 +178,14 @@ public final class Handovers {
      * would otherwise use up the limit in every heartbeat.
      */
     private Stream<Answer.Handover> leaving(
-            TablesView tables, Observed observed, ServerId holder, Predicate<VolumeRow> moves) {
-        if (candidates(tables, observed, holder).findAny().isEmpty()) {
+            TablesView tables, LeaderView leader, ServerId holder, Predicate<VolumeRow> moves) {
+        if (candidates(tables, leader, holder).findAny().isEmpty()) {
             return Stream.empty();
         }
         return LeaseRule.heldBy(tables, holder)
                 .filter(v -> !wanted.containsKey(v.id()) && moves.test(v))
                 .flatMap(v ->
-                        target(tables, observed, v, holder)
+                        target(tables, leader, v, holder)
                                 .map(to ->
                                         new Answer.Handover(v.id(), v.lease().epoch(), holder, to))
                                 .stream())

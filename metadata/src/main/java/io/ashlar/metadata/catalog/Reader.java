@@ -38,6 +38,7 @@ import io.ashlar.metadata.catalog.rules.DrillRule;
 import io.ashlar.metadata.catalog.rules.HoldRule;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MachineRule;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.ReceiverRule;
@@ -252,10 +253,9 @@ public final class Reader {
     }
 
     /** Returns the problems of servers and schedules. */
-    public static List<Problem> problems(TablesView tables, Observed observed) {
-        return new Problems(tables, observed.view())
-                .ofServersAndSchedules(
-                        device -> LargestUsers.describe(tables, observed.view(), device));
+    public static List<Problem> problems(TablesView tables, LeaderView leader) {
+        return new Problems(tables, leader)
+                .ofServersAndSchedules(device -> LargestUsers.describe(tables, leader, device));
     }
 
     private static Answer news(TablesView tables, Query.ReadNews q) {

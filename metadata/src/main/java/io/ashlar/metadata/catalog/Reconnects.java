@@ -35,9 +35,6 @@ public final class Reconnects {
 
     private final SequencedMap<Long, Request> wanted = new LinkedHashMap<>();
 
-    /** Creates a tracker without requests. */
-    public Reconnects() {}
-
     /** Answers with the live servers whose reports do not confirm the request yet. */
     static Answer plan(
             TablesView tables, Map<ServerId, ServerReport> reports, Query.WantReconnect query) {

@@ -7,6 +7,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -82,27 +83,13 @@ public final class Repairs {
         outages.watch(tables, Set.of(), now);
     }
 
-    /** Returns the commands to propose now, assuming that no server is cut off. */
-    public List<Command> due(TablesView tables, long now) {
-        return due(tables, Set.of(), now);
-    }
-
-    /**
-     * Returns the commands to propose now, without the servers' reports.
-     *
-     * @param cutOff live servers that count as down because they are partitioned from the others
-     */
-    public List<Command> due(TablesView tables, Set<ServerId> cutOff, long now) {
-        return due(tables, new Observed(Map.of(), cutOff, Map.of()), now);
-    }
-
     /**
      * Returns the commands to propose now. Each call does a bounded amount of work, and the next
      * call continues from there. Times are nanoseconds of a monotonic clock.
      */
-    public List<Command> due(TablesView tables, Observed observed, long now) {
+    public List<Command> due(TablesView tables, LeaderView leader, long now) {
         long grace = tables.cluster().settings().repairAfter().toNanos();
-        outages.watch(tables, observed.cutOff(), now);
+        outages.watch(tables, leader.cutOff(), now);
         space.forgetFinished(tables);
         replaced.removeIf(mirror -> tables.locations().get(mirror).isEmpty());
         Set<DeviceId> suspect =
@@ -119,11 +106,11 @@ public final class Repairs {
                         tables,
                         new ExtentRepair(
                                 tables,
-                                space.beginPass(tables, observed.view(), now),
+                                space.beginPass(tables, leader, now),
                                 leaving(tables, now, grace),
                                 suspect,
                                 replaced,
-                                row -> moves.isHopeless(tables, observed.reports(), row, now)));
+                                row -> moves.isHopeless(tables, leader.reports(), row, now)));
         nextOn.keySet().retainAll(suspect);
         int most = Math.max(2, MAX_EXTENTS_PER_PASS / Math.max(1, suspect.size()));
         Map<DeviceId, List<Map.Entry<DeviceMirror, VolumeExtent>>> placed = new LinkedHashMap<>();

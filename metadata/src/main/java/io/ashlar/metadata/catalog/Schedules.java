@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
@@ -10,7 +9,6 @@ import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ScheduleRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
@@ -67,9 +65,6 @@ public final class Schedules {
 
     private long polls;
 
-    /** Creates a scheduler without state. */
-    public Schedules() {}
-
     /** Resets the in-memory state after an election. */
     public void restart() {
         settled.clear();
@@ -80,12 +75,10 @@ public final class Schedules {
     /**
      * Returns the commands to propose now.
      *
-     * @param reports ignored, because {@code SpaceRelief} decides what is deleted for space
      * @param now the time in ms since 1970, which decides which schedules are due
      * @param nanos a monotonic time, which measures timeouts
      */
-    public List<Command> due(
-            TablesView tables, Map<ServerId, ServerReport> reports, long now, long nanos) {
+    public List<Command> due(TablesView tables, long now, long nanos) {
         Map<Long, ScheduleRow> schedules =
                 sweep.next(tables.schedules(), List.of(settled, proposedIn));
         backlog.forEach(id -> tables.schedules().get(id).ifPresent(row -> schedules.put(id, row)));

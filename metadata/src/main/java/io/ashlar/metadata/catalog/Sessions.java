@@ -56,19 +56,6 @@ public final class Sessions {
     }
 
     /**
-     * Whether all servers are alive, and no session can expire within half of the session timeout.
-     */
-    public synchronized boolean steady(TablesView tables, long now) {
-        for (ServerRow row : tables.servers().rows()) {
-            if (row.state() != ServerState.ALIVE
-                    || lastHeard(row).filter(at -> now - at <= termNanos / 2).isEmpty()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
      * Expires the session of a process that is known to have exited, unless a later heartbeat has
      * arrived.
      *

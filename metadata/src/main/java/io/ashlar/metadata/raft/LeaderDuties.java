@@ -14,14 +14,13 @@ import io.ashlar.metadata.catalog.Handovers;
 import io.ashlar.metadata.catalog.JobScheduler;
 import io.ashlar.metadata.catalog.KubernetesProblems;
 import io.ashlar.metadata.catalog.NodeHeartbeats;
-import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Reachability;
 import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.catalog.Reconnects;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Schedules;
 import io.ashlar.metadata.catalog.Sessions;
-import io.ashlar.metadata.catalog.periodic.Balancer;
+import io.ashlar.metadata.catalog.balance.Balancer;
 import io.ashlar.metadata.catalog.periodic.CopyWatch;
 import io.ashlar.metadata.catalog.periodic.DeletedVolumeExpiry;
 import io.ashlar.metadata.catalog.periodic.MaintenanceExpiry;
@@ -32,6 +31,7 @@ import io.ashlar.metadata.catalog.periodic.SpaceRelief;
 import io.ashlar.metadata.catalog.periodic.TemporarySnapshotExpiry;
 import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Impairments;
@@ -147,7 +147,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final ServerStreams streams = new ServerStreams();
     private volatile Optional<PeerConnections> connections = Optional.empty();
     private volatile Optional<RaftServer> server = Optional.empty();
-    private volatile Observed observed;
+    private volatile LeaderView observed;
     private volatile Optional<LiveTables> tables = Optional.empty();
     private final GroupEventLogger groupEvents = new GroupEventLogger();
     private final Map<ServerId, Long> ended = new HashMap<>();
@@ -177,11 +177,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     /** What a leader knows before its first poll. */
-    private static Observed ownLevelOnly(PeerConfig config) {
-        return new Observed(
+    private static LeaderView ownLevelOnly(PeerConfig config) {
+        return LeaderView.of(
                 Map.of(),
                 Set.of(),
-                Map.of(config.self().toString(), ClusterVersion.LATEST.level()));
+                Map.of(config.self().toString(), ClusterVersion.LATEST.level()),
+                0);
     }
 
     /** Returns the registry of the servers' open heartbeat streams. */
@@ -545,8 +546,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         if (planning) {
             due.addAll(repairs.due(view, observed, now));
             copies.poll(view, observed, now);
-            due.addAll(balancer.due(view, group(0), now));
-            due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
+            due.addAll(balancer.due(view, group(0).view(), now));
+            due.addAll(schedules.due(view, System.currentTimeMillis(), now));
             due.addAll(SelectorSync.due(view));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
             due.addAll(space.due(view, observed, now));
@@ -565,7 +566,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         return List.copyOf(due);
     }
 
-    private Observed observe(TablesView view, long now) {
+    private LeaderView observe(TablesView view, long now) {
         if (view.version() != ClusterVersion.LATEST) {
             levels.poll(others(), now);
         }
@@ -582,11 +583,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         reachability.pollPaths(view, now);
         Map<ServerId, ServerReport> reports =
                 kubernetes.addTo(copies.addTo(reachability.reports(view)), now);
-        return new Observed(
+        return LeaderView.of(
                         reports,
                         Reachability.cutOff(view, reports),
                         known,
-                        Map.of(),
                         System.currentTimeMillis())
                 .withImpairments(impairments(view));
     }

@@ -14,6 +14,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.RegisterServer;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AddressRuleTest {
 
     private static final GroupState ELSEWHERE =
-            new GroupState(List.of("m1@10.0.0.1:7101"), "m1", 1, Duration.ofSeconds(2));
+            new GroupState(
+                    List.of("m1@10.0.0.1:7101"),
+                    "m1",
+                    1,
+                    Duration.ofSeconds(2),
+                    LeaderView.NOTHING);
 
     private final Catalog catalog = catalog(2);
 
@@ -65,7 +71,9 @@ class AddressRuleTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:7101", "localhost:7101", "[::1]:7101"})
     void takesLoopbackWhereTheGroupIsOnItToo(String peer) {
-        GroupState here = new GroupState(List.of("m1@" + peer), "m1", 1, Duration.ofSeconds(2));
+        GroupState here =
+                new GroupState(
+                        List.of("m1@" + peer), "m1", 1, Duration.ofSeconds(2), LeaderView.NOTHING);
         assertInstanceOf(Plan.Proposed.class, plan(here, at(3, 1, "127.0.0.1:10808")));
     }
 

@@ -14,6 +14,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ExtentRow;
@@ -131,7 +132,7 @@ class ChronicleTest extends CatalogFixture {
         Chronicle.apply(tables, new Stamped(new Event.ClusterFormed(Cluster.ID, 0), 1));
         Event.ServerDraining on = new Event.ServerDraining(server(1), true);
         Event.ServerDraining off = new Event.ServerDraining(server(1), false);
-        if (Planner.plan(tables, Observed.NOTHING.view(), register(1, 1))
+        if (Planner.plan(tables, LeaderView.NOTHING, register(1, 1))
                 instanceof Plan.Proposed(Event registered)) {
             Chronicle.apply(tables, new Stamped(registered, 1));
         }

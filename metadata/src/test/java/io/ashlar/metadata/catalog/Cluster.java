@@ -19,6 +19,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.DeletionSettings;
@@ -203,12 +204,12 @@ public final class Cluster {
     public static GroupState group(
             Map<ServerId, ServerReport> reports, Map<String, Integer> levels, long nowMillis) {
         List<String> peers = levels.keySet().stream().sorted().toList();
-        Observed observed = new Observed(reports, Set.of(), levels, Map.of(), nowMillis);
+        LeaderView observed = LeaderView.of(reports, Set.of(), levels, nowMillis);
         return new GroupState(peers, "", 0, Duration.ZERO, observed);
     }
 
-    public static Observed observed(Map<ServerId, ServerReport> reports) {
-        return new Observed(reports, Set.of(), Map.of());
+    public static LeaderView observed(Map<ServerId, ServerReport> reports) {
+        return LeaderView.of(reports, Set.of(), Map.of(), 0);
     }
 
     /** Returns a report of this version with the space of device n, in bytes. */

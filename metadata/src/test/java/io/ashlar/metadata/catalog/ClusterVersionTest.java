@@ -12,6 +12,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.periodic.UpgradeFinalizer;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.ClusterVersion;
@@ -40,7 +41,7 @@ class ClusterVersionTest extends CatalogFixture {
     }
 
     private GroupState leader(Map<String, Integer> levels) {
-        Observed observed = Cluster.group(Cluster.able(tables), levels).observed();
+        LeaderView observed = Cluster.group(Cluster.able(tables), levels).observed();
         return new GroupState(List.of("m1@h:1", "m2@h:2"), "m1", 0, Duration.ZERO, observed);
     }
 
@@ -67,9 +68,7 @@ class ClusterVersionTest extends CatalogFixture {
         Event formed =
                 eventOf(
                         Planner.plan(
-                                empty,
-                                Observed.NOTHING.view(),
-                                new Command.FormCluster(Cluster.ID)));
+                                empty, LeaderView.NOTHING, new Command.FormCluster(Cluster.ID)));
         Chronicle.apply(empty, new Stamped(formed, 1));
 
         assertEquals(ClusterVersion.LATEST, empty.version());
@@ -123,7 +122,7 @@ class ClusterVersionTest extends CatalogFixture {
 
     @Test
     void aLiveServerOfUnknownReleaseIsNotAcceptedAsUnreachable() {
-        Observed observed = Cluster.group(Map.of(), UPGRADED).observed();
+        LeaderView observed = Cluster.group(Map.of(), UPGRADED).observed();
         GroupState elected =
                 new GroupState(List.of("m1@h:1", "m2@h:2"), "m1", 0, Duration.ZERO, observed);
 

@@ -18,6 +18,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.periodic.CopyWatch;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.RewriteSource;
@@ -122,7 +123,7 @@ class CopyWatchTest extends CatalogFixture {
 
         String drained = message.replaceAll(".*'ashlar server drain (.*)'", "$1");
         done(new Command.DrainServer(new ServerId(drained), true));
-        new Repairs().due(tables, LIMIT + 1).forEach(catalog::submit);
+        new Repairs().due(tables, LeaderView.NOTHING, LIMIT + 1).forEach(catalog::submit);
 
         assertEquals(List.of(), stalledAt(LIMIT + 2));
         addMember(new MirrorId(3));
@@ -150,7 +151,7 @@ class CopyWatchTest extends CatalogFixture {
         assertEquals(1, stalledAt(2 * LIMIT).size());
 
         accepted(new Command.ConfigureVolume(volume.id(), volume.policy(), new VolumePolicy(3, 1)));
-        new Repairs().due(tables, 2 * LIMIT).forEach(catalog::submit);
+        new Repairs().due(tables, LeaderView.NOTHING, 2 * LIMIT).forEach(catalog::submit);
         addMember(new MirrorId(3));
         stalledAt(2 * LIMIT);
         assertEquals(List.of(), stalledAt(4 * LIMIT));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeSettings;
@@ -89,7 +90,7 @@ class DefaultMinCopiesTest extends CatalogFixture {
 
     private int minCopiesAfterRepairs() {
         for (int pass = 0; pass < 4; pass++) {
-            new Repairs().due(tables, 0).forEach(this::accepted);
+            new Repairs().due(tables, LeaderView.NOTHING, 0).forEach(this::accepted);
         }
         return volume("one").policy().minCopies();
     }

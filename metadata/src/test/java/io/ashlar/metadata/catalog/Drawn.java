@@ -13,6 +13,7 @@ import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.periodic.RequestExpiry;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -363,7 +364,7 @@ public final class Drawn {
     /** Returns a command from the repair planner. Years may pass between two passes. */
     private Command planned(int n, long nonce) {
         now += upTo(4) * ClusterSettings.DEFAULT.repairAfter().toNanos() / 2;
-        return one(repairs.due(tables, now))
+        return one(repairs.due(tables, LeaderView.NOTHING, now))
                 .orElseGet(() -> new Command.ReturnServer(server(n), nonce));
     }
 

@@ -331,7 +331,7 @@ class DrillsTest extends CatalogFixture {
         assertEquals(
                 List.of(Cluster.server(1), Cluster.server(3)),
                 servers(Cluster.view(accepted(creation(run, 2 * GIB)))));
-        assertFalse(SpaceRule.of(tables, observed(reports).view()).fits(Cluster.device(1), 1));
+        assertFalse(SpaceRule.of(tables, observed(reports)).fits(Cluster.device(1), 1));
         assertEquals(List.of(), stops());
 
         report(2, GIB);

@@ -16,6 +16,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,7 @@ class HandoversTest extends CatalogFixture {
 
     private List<Answer.Handover> told(int server, long seconds) {
         return handovers.of(
-                tables, Observed.NOTHING, server(server), TimeUnit.SECONDS.toNanos(seconds));
+                tables, LeaderView.NOTHING, server(server), TimeUnit.SECONDS.toNanos(seconds));
     }
 
     @Test

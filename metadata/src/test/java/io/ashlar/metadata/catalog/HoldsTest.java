@@ -23,7 +23,6 @@ import io.ashlar.metadata.model.RewriteSource;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TemporaryHold;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -72,7 +71,7 @@ class HoldsTest {
         cluster.now += 60_000;
         return Stream.concat(
                         schedules
-                                .due(cluster.tables, Map.of(), cluster.now, cluster.now * 1_000_000)
+                                .due(cluster.tables, cluster.now, cluster.now * 1_000_000)
                                 .stream(),
                         devices.run(full ? 40 : 0).stream())
                 .filter(Command.ExpireSnapshot.class::isInstance)

@@ -14,10 +14,10 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The cost of the leader's periodic work does not depend on the number of volumes. */
@@ -25,7 +25,8 @@ class IdleCostTest {
 
     private static final int SERVERS = 3;
     private static final GroupState GROUP =
-            new GroupState(List.of("m1@127.0.0.1:7100"), "m1", 0, Duration.ZERO);
+            new GroupState(
+                    List.of("m1@127.0.0.1:7100"), "m1", 0, Duration.ZERO, LeaderView.NOTHING);
 
     private final Repairs repairs = new Repairs();
 
@@ -54,12 +55,12 @@ class IdleCostTest {
                             new Query.ListServers())) {
                 Reader.answer(tables.view(), GROUP, query);
             }
-            new Handovers().of(tables.view(), Observed.NOTHING, server(n), 0);
+            new Handovers().of(tables.view(), LeaderView.NOTHING, server(n), 0);
         }
         Reader.answer(tables.view(), GROUP, new Query.ShowStatus());
         Reader.answer(tables.view(), GROUP, new Query.ListServers(true));
-        repairs.due(tables.view(), 0);
-        new Schedules().due(tables.view(), Map.of(), 0, 0);
+        repairs.due(tables.view(), LeaderView.NOTHING, 0);
+        new Schedules().due(tables.view(), 0, 0);
         return tables.rows();
     }
 
@@ -95,13 +96,13 @@ class IdleCostTest {
         Catalog catalog = with(1000);
         catalog.submit(new Command.DrainServer(server(1), true));
         for (int look = 0; look < 5; look++) {
-            assertEquals(List.of(), repairs.due(catalog.tables(), look));
+            assertEquals(List.of(), repairs.due(catalog.tables(), LeaderView.NOTHING, look));
         }
         catalog.submit(register(4, 1));
         long there = catalog.tables().usage().get(device(1)).orElseThrow().mirrors();
         assertEquals(1000, there);
         for (int look = 0; look < 2 * there / 64; look++) {
-            repairs.due(catalog.tables(), look)
+            repairs.due(catalog.tables(), LeaderView.NOTHING, look)
                     .forEach(plan -> assertEquals(new Answer.Done(), catalog.submit(plan)));
         }
         assertEquals(there, catalog.tables().unsettled().rows().size());

@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.health.ImpairmentDetector;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Impairments;
@@ -97,7 +98,7 @@ class ImpairmentsTest extends CatalogFixture {
                 load);
     }
 
-    private Observed observe() {
+    private LeaderView observe() {
         Reachability leader = new Reachability();
         for (int n = 1; n <= servers; n++) {
             ServerReport report =
@@ -107,14 +108,13 @@ class ImpairmentsTest extends CatalogFixture {
             leader.heard(new Query.Heartbeat(server(n), 1, report));
             heartbeat(n, report);
         }
-        return new Observed(leader.reports(tables), Set.of(), Map.of(), Map.of(), now)
+        return LeaderView.of(leader.reports(tables), Set.of(), Map.of(), now)
                 .withImpairments(leader.impairments(tables));
     }
 
     private Map<ServerId, Cause> blamed() {
         Map<ServerId, Cause> causes = new HashMap<>();
         observe()
-                .view()
                 .impairments()
                 .servers()
                 .forEach((server, fault) -> causes.put(server, fault.cause()));
@@ -299,7 +299,7 @@ class ImpairmentsTest extends CatalogFixture {
 
     @Test
     void serversAreToldToRereadWhatToAvoid() {
-        Agenda before = Agenda.of(tables, observe(), 1, Optional.empty());
+        Agenda before = Agenda.of(tables, observe(), 1, Optional.empty(), observe().avoided());
         impair(2, Cause.PACKET_LOSS);
         assertNotEquals(
                 before.notice(server(1)),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
 import java.util.UUID;
@@ -37,7 +38,8 @@ class InitialMirrorsTest extends CatalogFixture {
         revive(3);
         Repairs repairs = new Repairs();
         for (int second = 0; second < 5; second++) {
-            repairs.due(tables, Observed.NOTHING, second * 1_000_000_000L).forEach(catalog::submit);
+            repairs.due(tables, LeaderView.NOTHING, second * 1_000_000_000L)
+                    .forEach(catalog::submit);
         }
         assertEquals(List.of(3, 3), mirrors());
     }

@@ -24,6 +24,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.plan.SnapshotPlans;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
@@ -465,8 +466,7 @@ class JobsTest extends CatalogFixture {
     }
 
     private List<BackupRow.InStore> otherStores(Command record) {
-        Event event =
-                Cluster.eventOf(Planner.plan(tables, Observed.NOTHING.view(), record)).unwrapped();
+        Event event = Cluster.eventOf(Planner.plan(tables, LeaderView.NOTHING, record)).unwrapped();
         return ((Event.BackupRecorded) event).backup().otherStores();
     }
 

@@ -12,7 +12,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.apply.Outcome;
-import io.ashlar.metadata.catalog.periodic.Balancer;
+import io.ashlar.metadata.catalog.balance.Balancer;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.codec.Reply;
@@ -186,9 +186,9 @@ final class LargeCluster {
     /** Plans one pass of the balancer without starting its moves, and returns their number. */
     int balancerPass(Meter meter) {
         Balancer balancer = new Balancer();
-        storage.read(tables -> balancer.due(tables, group, 0));
+        storage.read(tables -> balancer.due(tables, group.view(), 0));
         long later = Duration.ofDays(1).toNanos();
-        List<Command> moves = measure(meter, tables -> balancer.due(tables, group, later));
+        List<Command> moves = measure(meter, tables -> balancer.due(tables, group.view(), later));
         moves.forEach(move ->
                 eventOf(measure(meter, tables -> Planner.plan(tables, group.view(), move))));
         return moves.size();

@@ -17,6 +17,7 @@ import io.ashlar.metadata.catalog.apply.Renumbering;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -365,19 +366,30 @@ class LawsTest {
     @ValueSource(longs = {61, 62})
     void aNoticeTellsEachServerWhatItWouldLearnByAsking(long seed) {
         MemoryTables tables = new MemoryTables();
-        Agenda before = Agenda.of(tables, Observed.NOTHING, 0, Optional.empty());
+        Agenda before =
+                Agenda.of(
+                        tables,
+                        LeaderView.NOTHING,
+                        0,
+                        Optional.empty(),
+                        LeaderView.NOTHING.avoided());
         Set<Boolean> seen = new HashSet<>();
         for (Event event : Drawn.run(new MemoryTables(), seed, COMMANDS / 4)) {
             List<ServerRow> rows = tables.servers().rows();
             int mirrors = tables.locations().rows().size();
             Applier.apply(tables, event);
-            Agenda now = Agenda.of(tables, Observed.NOTHING, 0, Optional.of(before));
+            Agenda now =
+                    Agenda.of(
+                            tables,
+                            LeaderView.NOTHING,
+                            0,
+                            Optional.of(before),
+                            LeaderView.NOTHING.avoided());
             for (ServerRow server : rows) {
                 Notice notice = now.notice(server.id());
                 Notice last = before.notice(server.id());
                 assertEquals(
-                        !CoordinatorWork.needingCoordinator(
-                                                tables, Observed.NOTHING.view(), server.id())
+                        !CoordinatorWork.needingCoordinator(tables, LeaderView.NOTHING, server.id())
                                         .isEmpty()
                                 || !CoordinatorWork.replanned(tables, server.id()).isEmpty()
                                 || RecoveryRule.candidates(tables, server.id()).stream()

@@ -20,6 +20,7 @@ import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.model.Holder;
@@ -117,7 +118,7 @@ class LeaseTest extends CatalogFixture {
     void doesNotGrantAnExpiredHoldersVolumeIfItReturnedMeanwhile() {
         acquire(holder(1, 1));
         expire(1);
-        Plan plan = Planner.plan(tables, Observed.NOTHING.view(), acquireLease(volume, 2));
+        Plan plan = Planner.plan(tables, LeaderView.NOTHING, acquireLease(volume, 2));
         revive(1);
         assertInstanceOf(Stale.class, Applier.apply(tables, eventOf(plan)));
     }

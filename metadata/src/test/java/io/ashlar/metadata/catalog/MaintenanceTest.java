@@ -28,6 +28,7 @@ import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.periodic.MaintenanceExpiry;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterSettings;
@@ -240,7 +241,7 @@ class MaintenanceTest extends CatalogFixture {
         assertEquals(
                 List.of(volume),
                 new Handovers()
-                        .of(tables, Observed.NOTHING, server(1), 0).stream()
+                        .of(tables, LeaderView.NOTHING, server(1), 0).stream()
                                 .map(Answer.Handover::volume)
                                 .toList());
         catalog.submit(releaseLease(volume, 1, 1));
@@ -281,8 +282,8 @@ class MaintenanceTest extends CatalogFixture {
         enter(1);
         catalog.submit(new Command.ReportDevice(server(1), device(1), true));
         expire(1);
-        assertEquals(List.of(), repairs.due(tables, 0));
-        assertEquals(List.of(), repairs.due(tables, 5 * GRACE));
+        assertEquals(List.of(), repairs.due(tables, LeaderView.NOTHING, 0));
+        assertEquals(List.of(), repairs.due(tables, LeaderView.NOTHING, 5 * GRACE));
 
         now += HOUR.toMillis();
         assertEquals(List.of(), MaintenanceExpiry.due(tables, now - 1));
@@ -290,12 +291,12 @@ class MaintenanceTest extends CatalogFixture {
         assertEquals(List.of(), MaintenanceExpiry.due(tables, now));
         assertEquals(
                 List.of(ProblemKind.MAINTENANCE_EXPIRED.id()),
-                Reader.problems(tables, Observed.NOTHING).stream().map(Problem::kind).toList());
-        assertEquals(List.of(), repairs.due(tables, 6 * GRACE));
-        assertEquals(1, repairs.due(tables, 7 * GRACE).size());
+                Reader.problems(tables, LeaderView.NOTHING).stream().map(Problem::kind).toList());
+        assertEquals(List.of(), repairs.due(tables, LeaderView.NOTHING, 6 * GRACE));
+        assertEquals(1, repairs.due(tables, LeaderView.NOTHING, 7 * GRACE).size());
 
         exit(1);
-        assertEquals(List.of(), Reader.problems(tables, Observed.NOTHING));
+        assertEquals(List.of(), Reader.problems(tables, LeaderView.NOTHING));
         assertEquals(
                 List.of(
                         NewsKind.MAINTENANCE_ENTERED,

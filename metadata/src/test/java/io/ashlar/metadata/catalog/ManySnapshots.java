@@ -65,7 +65,14 @@ final class ManySnapshots {
                 take("v" + v, "s" + s);
             }
         }
-        agenda = storage.read(view -> Agenda.of(view, group.observed(), 0, Optional.empty()));
+        agenda =
+                storage.read(view ->
+                        Agenda.of(
+                                view,
+                                group.observed(),
+                                0,
+                                Optional.empty(),
+                                group.observed().avoided()));
         for (int n = 1; n <= servers; n++) {
             lastAnswers.put(server(n), ask(new Query.ListMirrors(server(n))));
         }
@@ -104,7 +111,14 @@ final class ManySnapshots {
     Map<ServerId, Answer.MirrorsOn> delete(String volume, String name) {
         submit(new Command.DeleteSnapshot(volume, name));
         Agenda before = agenda;
-        agenda = storage.read(view -> Agenda.of(view, group.observed(), 0, Optional.of(before)));
+        agenda =
+                storage.read(view ->
+                        Agenda.of(
+                                view,
+                                group.observed(),
+                                0,
+                                Optional.of(before),
+                                group.observed().avoided()));
         Map<ServerId, Answer.MirrorsOn> answers = new HashMap<>();
         lastAnswers.forEach((server, last) -> {
             Notice notice = agenda.notice(server);

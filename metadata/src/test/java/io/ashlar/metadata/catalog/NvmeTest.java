@@ -30,6 +30,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.codec.RowMessages;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NvmePaths;
@@ -149,7 +150,7 @@ class NvmeTest extends CatalogFixture {
         Tables tables = imported();
         List<Plan> plans =
                 Stream.of(1, 2)
-                        .map(n -> Planner.plan(tables, Observed.NOTHING.view(), advertise(n, 4420)))
+                        .map(n -> Planner.plan(tables, LeaderView.NOTHING, advertise(n, 4420)))
                         .toList();
 
         plans.forEach(plan -> Applier.apply(tables, eventOf(plan)));

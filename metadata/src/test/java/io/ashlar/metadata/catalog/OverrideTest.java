@@ -23,6 +23,7 @@ import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.query.CoordinatorWork;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
@@ -199,7 +200,7 @@ class OverrideTest extends CatalogFixture {
     @Test
     void aMirrorThatReturnedMeanwhileIsNotAbandoned() {
         expire(1);
-        Plan plan = Planner.plan(tables, Observed.NOTHING.view(), override(B, 4));
+        Plan plan = Planner.plan(tables, LeaderView.NOTHING, override(B, 4));
         Event planned = eventOf(plan);
         revive(1);
         ExtentRow before = row(EXTENT);
@@ -214,6 +215,6 @@ class OverrideTest extends CatalogFixture {
         done(override(B, 4));
         assertEquals(
                 List.of(row(VOLUME)),
-                CoordinatorWork.needingCoordinator(tables, Observed.NOTHING.view(), server(2)));
+                CoordinatorWork.needingCoordinator(tables, LeaderView.NOTHING, server(2)));
     }
 }

@@ -12,6 +12,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DamagedPage;
@@ -262,7 +263,7 @@ final class PairStorage {
     }
 
     /** Adds sizes by which the deletion of any snapshot relieves a device. */
-    Observed withLargeSnapshots(Observed observed) {
+    LeaderView withLargeSnapshots(LeaderView observed) {
         KnownSizes known =
                 new KnownSizes() {
                     @Override
@@ -294,7 +295,7 @@ final class PairStorage {
                 };
         Map<ServerId, ServerReport> reports = new HashMap<>(observed.reports());
         reports.replaceAll((_, report) -> report.withLoad(report.load().withSizes(known)));
-        return new Observed(reports, observed.cutOff(), observed.levels());
+        return LeaderView.of(reports, observed.cutOff(), observed.levels(), 0);
     }
 
     void removeOtherData() {

@@ -7,7 +7,7 @@ import static io.ashlar.metadata.catalog.Cluster.snapshotSelector;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.periodic.Balancer;
+import io.ashlar.metadata.catalog.balance.Balancer;
 import io.ashlar.metadata.catalog.periodic.DeletedVolumeExpiry;
 import io.ashlar.metadata.catalog.periodic.MaintenanceExpiry;
 import io.ashlar.metadata.catalog.periodic.RequestExpiry;
@@ -57,10 +57,8 @@ enum PeriodicTask {
                 switch (this) {
                     case SESSIONS -> c.sessions.due(c.tables, c.nanos);
                     case REPAIRS -> c.repairs.due(c.tables, c.group().observed(), c.nanos);
-                    case BALANCER -> c.balancer.due(c.tables, c.group(), c.nanos);
-                    case SCHEDULES ->
-                            c.schedules.due(
-                                    c.tables, c.group().observed().reports(), c.millis, c.nanos);
+                    case BALANCER -> c.balancer.due(c.tables, c.group().view(), c.nanos);
+                    case SCHEDULES -> c.schedules.due(c.tables, c.millis, c.nanos);
                     case SELECTORS -> SelectorSync.due(c.tables);
                     case JOBS -> c.jobs.due(c.tables, c.millis, c.nanos);
                     // Its clock runs faster, so that a shortage of one step counts as lasting.

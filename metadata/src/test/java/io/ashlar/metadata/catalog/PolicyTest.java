@@ -15,6 +15,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class PolicyTest extends CatalogFixture {
     }
 
     private void look() {
-        repairs.due(tables, 0).forEach(this::done);
+        repairs.due(tables, LeaderView.NOTHING, 0).forEach(this::done);
     }
 
     private Answer configure(VolumePolicy next) {

@@ -16,6 +16,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.MirrorCheck;
@@ -183,7 +184,7 @@ final class RecoveryTest extends CatalogFixture {
     }
 
     private void repair() {
-        new Repairs().due(tables, 0).forEach(this::accepted);
+        new Repairs().due(tables, LeaderView.NOTHING, 0).forEach(this::accepted);
     }
 
     private boolean needed() {

@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.Lease;
@@ -120,10 +121,10 @@ class RemovalTest extends CatalogFixture {
         Applier.apply(tables, new Event.ClusterFormed(Cluster.ID, ClusterVersion.LATEST.level()));
         for (int n = 1; n <= 2; n++) {
             Applier.apply(
-                    tables, eventOf(Planner.plan(tables, Observed.NOTHING.view(), register(n, 1))));
+                    tables, eventOf(Planner.plan(tables, LeaderView.NOTHING, register(n, 1))));
         }
         Event created =
-                eventOf(Planner.plan(tables, Observed.NOTHING.view(), createVolume("db", GIB, 2)));
+                eventOf(Planner.plan(tables, LeaderView.NOTHING, createVolume("db", GIB, 2)));
         Applier.apply(tables, new Event.ServerExpired(server(2), 1));
         Applier.apply(tables, new Event.ServerRemoved(server(2), 1));
         assertInstanceOf(Outcome.Stale.class, Applier.apply(tables, created));

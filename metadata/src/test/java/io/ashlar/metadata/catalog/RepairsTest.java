@@ -11,6 +11,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Usage;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class RepairsTest extends CatalogFixture {
 
     /** Submits the due commands, and returns their number. */
     private int look(long now) {
-        List<Command> due = repairs.due(tables, now);
+        List<Command> due = repairs.due(tables, LeaderView.NOTHING, now);
         due.forEach(this::done);
         return due.size();
     }
@@ -134,7 +135,7 @@ class RepairsTest extends CatalogFixture {
         look(1);
         assertEquals(1, look(GRACE + 1));
         Repairs next = new Repairs();
-        assertEquals(List.of(), next.due(tables, GRACE + 2));
+        assertEquals(List.of(), next.due(tables, LeaderView.NOTHING, GRACE + 2));
         return next;
     }
 
@@ -142,7 +143,7 @@ class RepairsTest extends CatalogFixture {
     void aNewLeaderCompletesTheReplacementOfADeadMirror() {
         Repairs next = newLeaderDuringAReplacement();
         addMember(NEW);
-        next.due(tables, GRACE + 3).forEach(this::done);
+        next.due(tables, LeaderView.NOTHING, GRACE + 3).forEach(this::done);
         assertEquals(List.of(A, NEW), current().mirrors());
     }
 
@@ -150,7 +151,7 @@ class RepairsTest extends CatalogFixture {
     void aNewLeaderKeepsAMirrorThatReturnsDuringItsReplacement() {
         Repairs next = newLeaderDuringAReplacement();
         revive(2);
-        next.due(tables, GRACE + 3).forEach(this::done);
+        next.due(tables, LeaderView.NOTHING, GRACE + 3).forEach(this::done);
         assertEquals(List.of(), current().retiring());
     }
 
@@ -165,10 +166,10 @@ class RepairsTest extends CatalogFixture {
         next.watch(tables, GRACE - 1);
         next.restart();
         startedLater.restart();
-        assertEquals(List.of(), startedLater.due(tables, GRACE));
-        assertEquals(List.of(), next.due(tables, GRACE));
-        assertEquals(List.of(), startedLater.due(tables, GRACE + 5));
-        assertEquals(1, next.due(tables, GRACE + 5).size());
+        assertEquals(List.of(), startedLater.due(tables, LeaderView.NOTHING, GRACE));
+        assertEquals(List.of(), next.due(tables, LeaderView.NOTHING, GRACE));
+        assertEquals(List.of(), startedLater.due(tables, LeaderView.NOTHING, GRACE + 5));
+        assertEquals(1, next.due(tables, LeaderView.NOTHING, GRACE + 5).size());
     }
 
     @Test
@@ -180,7 +181,7 @@ class RepairsTest extends CatalogFixture {
         next.watch(tables, 2);
         expire(2);
         next.restart();
-        assertEquals(List.of(), next.due(tables, GRACE + 1), "it begins anew");
+        assertEquals(List.of(), next.due(tables, LeaderView.NOTHING, GRACE + 1), "it begins anew");
     }
 
     @Test
@@ -241,7 +242,7 @@ class RepairsTest extends CatalogFixture {
         look(1);
         addMember(NEW);
         removeMember(B);
-        Command drop = repairs.due(tables, 2).getFirst();
+        Command drop = repairs.due(tables, LeaderView.NOTHING, 2).getFirst();
         addMember(B);
         assertEquals(true, catalog.submit(drop) instanceof Answer.Rejected);
         assertEquals(List.of(A, B, NEW), row(EXTENT).mirrors());

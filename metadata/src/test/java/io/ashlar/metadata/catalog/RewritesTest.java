@@ -17,6 +17,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Liveness;
@@ -86,9 +87,9 @@ class RewritesTest {
         cluster.accepted(first.startRestore(PREVIOUS, RewriteProgress.Undo.DELETION));
         cluster.accepted(ApiCluster.schedule("db"));
         long later = 4_000_000_000_000L;
-        assertEquals(List.of(), new Schedules().due(cluster.tables, Map.of(), later, 0));
+        assertEquals(List.of(), new Schedules().due(cluster.tables, later, 0));
         cluster.accepted(first.end(RewriteRow.End.ABANDONED));
-        assertEquals(1, new Schedules().due(cluster.tables, Map.of(), later, 0).size());
+        assertEquals(1, new Schedules().due(cluster.tables, later, 0).size());
     }
 
     @Test
@@ -274,7 +275,7 @@ class RewritesTest {
         Plan plan =
                 Planner.plan(
                         cluster.tables,
-                        Observed.NOTHING.view(),
+                        LeaderView.NOTHING,
                         first.update(Phase.PREPARING, 8192, 0, ""));
         assertEquals(ErrorCode.UNAVAILABLE, refusal(answerOf(plan)));
     }

@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,7 +74,7 @@ class SchedulesTest extends CatalogFixture {
 
     private List<Command> look(long now) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(now);
-        return leader.due(tables, Map.of(), now, nanos);
+        return leader.due(tables, now, nanos);
     }
 
     private void takeAll() {

@@ -19,6 +19,7 @@ import io.ashlar.metadata.catalog.periodic.SelectorSync;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.rules.DrillRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ScheduleCounts;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.model.BackupTask;
@@ -176,7 +177,7 @@ class SelectorsTest {
         create("log", GOLD);
         set(GOLD, SNAPSHOTS);
         set(GOLD, BACKUPS);
-        new Schedules().due(tables, Map.of(), cluster.now, 0).forEach(cluster::accepted);
+        new Schedules().due(tables, cluster.now, 0).forEach(cluster::accepted);
         tables.snapshots().rows().forEach(row -> cluster.take(row.volume(), row.id()));
         List<SnapshotRow> snapshots = tables.snapshots().rows();
         assertEquals(2, snapshots.size());
@@ -446,7 +447,7 @@ class SelectorsTest {
         set(GOLD, SNAPSHOTS);
 
         long late = HOURLY.next(cluster.now) - 1;
-        new Schedules().due(tables, Map.of(), late, 0).forEach(cluster::accepted);
+        new Schedules().due(tables, late, 0).forEach(cluster::accepted);
 
         assertEquals(1, tables.snapshots().rows().size());
         assertOneProblem(ProblemKind.SELECTOR_FAILING.id(), "has a quota of 1 snapshots");
@@ -502,8 +503,7 @@ class SelectorsTest {
 
         Tables imported = cluster.imported();
         for (Command command : SelectorSync.due(imported)) {
-            Applier.apply(
-                    imported, eventOf(Planner.plan(imported, Observed.NOTHING.view(), command)));
+            Applier.apply(imported, eventOf(Planner.plan(imported, LeaderView.NOTHING, command)));
         }
 
         assertEquals(job, imported.jobs().rows().getFirst());
@@ -533,7 +533,7 @@ class SelectorsTest {
         Schedules schedules = new Schedules();
         return IntStream.range(0, 2)
                 .boxed()
-                .flatMap(poll -> schedules.due(tables, Map.of(), cluster.now, poll).stream())
+                .flatMap(poll -> schedules.due(tables, cluster.now, poll).stream())
                 .filter(Command.FireSchedule.class::isInstance)
                 .distinct()
                 .count();
@@ -565,8 +565,7 @@ class SelectorsTest {
         create("late", GOLD);
         assertInstanceOf(
                 Plan.Proposed.class,
-                Planner.plan(
-                        counted.view(), Observed.NOTHING.view(), new Command.ApplySelectors()));
+                Planner.plan(counted.view(), LeaderView.NOTHING, new Command.ApplySelectors()));
         assertTrue(counted.rows() < 50);
         cluster.accepted(new Command.DeleteVolume("late", false));
 
@@ -575,13 +574,13 @@ class SelectorsTest {
         long nanos = 0;
         for (int poll = 0; poll < 20; poll++) {
             List<Command> due =
-                    schedules.due(tables, Map.of(), cluster.now, nanos).stream()
+                    schedules.due(tables, cluster.now, nanos).stream()
                             .filter(Command.FireSchedule.class::isInstance)
                             .toList();
             assertTrue(due.size() <= 256);
             due.forEach(cluster::accepted);
             if (poll == 0) {
-                assertEquals(List.of(), schedules.due(tables, Map.of(), cluster.now, nanos));
+                assertEquals(List.of(), schedules.due(tables, cluster.now, nanos));
             }
             nanos += Duration.ofSeconds(11).toNanos();
         }

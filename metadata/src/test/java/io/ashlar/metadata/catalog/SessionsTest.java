@@ -4,8 +4,6 @@ import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ServerRow;
@@ -46,16 +44,6 @@ class SessionsTest {
         assertEquals(List.of(), due(200));
         sessions.touch(server(1), 1, 210);
         assertEquals(List.of(new Command.ReturnServer(server(1), 1)), due(220));
-    }
-
-    @Test
-    void areSteadyWhileAllLiveAndHaveHalfATermLeft() {
-        assertFalse(sessions.steady(catalog.tables(), 0));
-        sessions.touch(server(1), 1, 0);
-        assertTrue(sessions.steady(catalog.tables(), 50));
-        assertFalse(sessions.steady(catalog.tables(), 51));
-        catalog.submit(new Command.ExpireServer(server(1), 1));
-        assertFalse(sessions.steady(catalog.tables(), 50));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.periodic.SlowDevices;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NewsKind;
@@ -160,9 +161,21 @@ class SlowDevicesTest extends CatalogFixture {
 
     @Test
     void serversAreToldToRereadTheDevices() {
-        Agenda before = Agenda.of(tables, Observed.NOTHING, 1, Optional.empty());
+        Agenda before =
+                Agenda.of(
+                        tables,
+                        LeaderView.NOTHING,
+                        1,
+                        Optional.empty(),
+                        LeaderView.NOTHING.avoided());
         write(SlowDevices.WINDOWS_TO_MARK, FAST, SLOW, FAST);
-        Agenda after = Agenda.of(tables, Observed.NOTHING, 2, Optional.of(before));
+        Agenda after =
+                Agenda.of(
+                        tables,
+                        LeaderView.NOTHING,
+                        2,
+                        Optional.of(before),
+                        LeaderView.NOTHING.avoided());
         assertNotEquals(before.notice(Cluster.server(1)), after.notice(Cluster.server(1)));
     }
 }

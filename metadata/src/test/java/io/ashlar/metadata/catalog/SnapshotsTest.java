@@ -23,6 +23,7 @@ import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
 import io.ashlar.metadata.catalog.plan.SnapshotPlans;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -262,9 +263,7 @@ class SnapshotsTest extends CatalogFixture {
 
     @Test
     void aDeletionThatDidNotKnowOfASnapshotIsPlannedAgain() {
-        Plan plan =
-                Planner.plan(
-                        tables, Observed.NOTHING.view(), new Command.DeleteVolume("db", false));
+        Plan plan = Planner.plan(tables, LeaderView.NOTHING, new Command.DeleteVolume("db", false));
         planned(1, "db@monday");
         assertInstanceOf(Outcome.Stale.class, Applier.apply(tables, eventOf(plan)));
         assertEquals(1, shown("db").size());

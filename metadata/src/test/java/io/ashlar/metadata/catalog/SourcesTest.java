@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.health.Health;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.model.AttachedClient;
@@ -165,16 +166,14 @@ class SourcesTest {
                 List.<List<AttachedClient>>of(
                         List.of(new AttachedClient(cluster.db, Cluster.server(1), "nbd", "host")),
                         List.of())) {
-            Observed observed = cluster.group().observed();
+            LeaderView observed = cluster.group().observed();
             Map<ServerId, ServerReport> reports = new HashMap<>(observed.reports());
             reports.replaceAll((_, report) -> report.withLoad(report.load().withClients(clients)));
             assertEquals(
                     clients.isEmpty(),
                     Planner.plan(
                                     cluster.tables,
-                                    new Observed(reports, Set.of(), observed.levels())
-                                            .view()
-                                            .view(),
+                                    LeaderView.of(reports, Set.of(), observed.levels(), 0),
                                     delete)
                             instanceof Plan.Proposed);
         }

@@ -16,6 +16,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.model.MirrorReservation;
 import io.ashlar.metadata.model.Problem;
@@ -349,7 +350,12 @@ class SpaceRuleTest {
                 grants(3).reservations());
         assertEquals(List.of(), grants(1).reservations());
         assertTrue(
-                Agenda.of(cluster.tables, Observed.NOTHING, 0, Optional.empty())
+                Agenda.of(
+                                cluster.tables,
+                                LeaderView.NOTHING,
+                                0,
+                                Optional.empty(),
+                                LeaderView.NOTHING.avoided())
                         .called()
                         .contains(server(3)));
 

@@ -282,11 +282,7 @@ class StorageQuotaTest {
         Schedules task = new Schedules();
         for (long second = 0; second < 2; second++) {
             List<Command> due =
-                    task.due(
-                            cluster.tables,
-                            Map.of(),
-                            cluster.now,
-                            Duration.ofSeconds(second).toNanos());
+                    task.due(cluster.tables, cluster.now, Duration.ofSeconds(second).toNanos());
             assertEquals(51, due.size());
             assertTrue(due.contains(run(unlimited)));
             due.forEach(missing::remove);

@@ -156,7 +156,7 @@ class TableGrowthTest {
         Reader.answer(tables.view(), group, new Query.ShowStatus());
         Reader.answer(tables.view(), group, new Query.ShowUsage("", "", "", 20));
         new JobScheduler(() -> 0).due(tables.view(), site.now, 0);
-        List<Command> runs = new Schedules().due(tables.view(), Map.of(), site.now, 0);
+        List<Command> runs = new Schedules().due(tables.view(), site.now, 0);
         assertEquals(site.tables.schedules().rows().size(), runs.size());
         runs.forEach(run ->
                 Applier.apply(

@@ -13,7 +13,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.catalog.periodic.Balancer;
+import io.ashlar.metadata.catalog.balance.Balancer;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.ClusterVersion;
@@ -227,7 +227,7 @@ final class ThinCluster extends CatalogFixture {
         tables.unsettled().scan((id, _) -> unsettled.add(id));
         unsettled.forEach(this::coordinate);
         repairs.due(tables, group().observed(), nowNanos).forEach(this::done);
-        for (Command move : balancer.due(tables, group(), nowNanos)) {
+        for (Command move : balancer.due(tables, group().view(), nowNanos)) {
             done(move);
             started.add((Command.MoveMirrors) move);
         }

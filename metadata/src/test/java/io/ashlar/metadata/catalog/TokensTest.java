@@ -32,6 +32,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeviceClass;
@@ -325,7 +326,7 @@ class TokensTest {
             Command create = keyed(limited, i, createVolume("q-" + i, 512, 3));
             Applier.apply(
                     counted.view(),
-                    eventOf(Planner.plan(counted.view(), Observed.NOTHING.view(), create)));
+                    eventOf(Planner.plan(counted.view(), LeaderView.NOTHING, create)));
             reads.add(counted.rows());
         }
         assertEquals(reads.get(1), reads.getLast());

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
@@ -84,7 +85,8 @@ class HaltTest {
 
         @Override
         public GroupState group(long appliedIndex) {
-            return new GroupState(List.of(), "", appliedIndex, Duration.ofSeconds(1));
+            return new GroupState(
+                    List.of(), "", appliedIndex, Duration.ofSeconds(1), LeaderView.NOTHING);
         }
     }
 

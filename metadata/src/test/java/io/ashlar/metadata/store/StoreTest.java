@@ -16,11 +16,11 @@ import io.ashlar.metadata.Seeds;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.Drawn;
-import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Same;
 import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
@@ -129,9 +129,7 @@ class StoreTest {
             apply(tables, 0, new Event.ClusterFormed(Cluster.ID, 0));
             Path checkpoint = directory.resolve("checkpoint");
             tables.checkpoint(new Applied(1, 0), checkpoint);
-            Plan plan =
-                    tables.read(
-                            view -> Planner.plan(view, Observed.NOTHING.view(), register(1, 1)));
+            Plan plan = tables.read(view -> Planner.plan(view, LeaderView.NOTHING, register(1, 1)));
             apply(tables, 1, ((Plan.Proposed) plan).event());
             assertTrue(tables.read(view -> view.servers().get(server(1))).isPresent());
 
@@ -168,7 +166,7 @@ class StoreTest {
             tables.rebuild(Optional.empty());
             apply(tables, 0, new Event.ClusterFormed(Cluster.ID, 0));
             tables.read(view -> {
-                Plan plan = Planner.plan(view, Observed.NOTHING.view(), register(1, 1));
+                Plan plan = Planner.plan(view, LeaderView.NOTHING, register(1, 1));
                 apply(tables, 1, ((Plan.Proposed) plan).event());
                 assertTrue(view.servers().get(server(1)).isEmpty());
                 assertTrue(view.devices().rows().isEmpty());
@@ -455,9 +453,7 @@ class StoreTest {
                                 1,
                                 ((Plan.Proposed)
                                                 Planner.plan(
-                                                        view,
-                                                        Observed.NOTHING.view(),
-                                                        register(1, 1)))
+                                                        view, LeaderView.NOTHING, register(1, 1)))
                                         .event());
                         return view.servers().rows();
                     }));

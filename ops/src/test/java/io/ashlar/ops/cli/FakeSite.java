@@ -15,11 +15,11 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Reachability;
 import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.catalog.Repairs;
-import io.ashlar.metadata.catalog.periodic.Balancer;
+import io.ashlar.metadata.catalog.balance.Balancer;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ClusterVersion;
 import io.ashlar.metadata.model.ExtentRow;
@@ -218,7 +218,7 @@ public final class FakeSite implements MetadataClient {
             long nanos = Duration.ofMillis(now).toNanos();
             List<Command> due = repairs.due(catalog.tables(), group().observed(), nanos);
             if (due.isEmpty()) {
-                due = balancer.due(catalog.tables(), group(), nanos);
+                due = balancer.due(catalog.tables(), group().view(), nanos);
             }
             due.forEach(catalog::submit);
             if (!coordinator.work() && due.isEmpty()) {
@@ -289,12 +289,7 @@ public final class FakeSite implements MetadataClient {
                 "m1",
                 0,
                 Duration.ofSeconds(2),
-                new Observed(
-                                reports,
-                                Reachability.cutOff(catalog.tables(), reports),
-                                levels,
-                                Map.of(),
-                                now)
+                LeaderView.of(reports, Reachability.cutOff(catalog.tables(), reports), levels, now)
                         .withImpairments(
                                 heard.impairments(catalog.tables()).withSlowPeers(slowPeers)));
     }

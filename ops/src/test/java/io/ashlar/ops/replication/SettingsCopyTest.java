@@ -164,7 +164,7 @@ class SettingsCopyTest extends OnTwoSites {
                         0));
         assertFollows();
         Supplier<List<Command>> due =
-                () -> new Schedules().due(replica.catalog.tables(), Map.of(), millis, 0);
+                () -> new Schedules().due(replica.catalog.tables(), millis, 0);
         assertEquals(List.of(), due.get());
 
         replica.changeRole(RoleChange.FORCE_PROMOTE);

@@ -3,9 +3,9 @@ package io.ashlar.metadata.catalog.periodic;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.SourceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentRow;
@@ -59,8 +59,8 @@ public final class CopyWatch {
     }
 
     /** Examines a bounded number of extents. The time is in nanoseconds of a monotonic clock. */
-    public void poll(TablesView tables, Observed observed, long now) {
-        observed.reports()
+    public void poll(TablesView tables, LeaderView leader, long now) {
+        leader.reports()
                 .forEach((server, report) -> {
                     if (report.volumes().stream().anyMatch(use -> use.copiedBytes() > 0)) {
                         advancedAt.put(server, now);
@@ -76,8 +76,8 @@ public final class CopyWatch {
         page.forEach(settled::remove);
         settled.forEach(extent -> forget(extent, now));
         if (!page.isEmpty()) {
-            Availability availability = new Availability(tables, observed.view());
-            Set<VolumeId> blocked = blocked(tables, observed);
+            Availability availability = new Availability(tables, leader);
+            Set<VolumeId> blocked = blocked(tables, leader);
             for (ExtentId extent : page) {
                 ExtentRow row = tables.extents().require(extent);
                 examine(
@@ -90,7 +90,7 @@ public final class CopyWatch {
             }
         }
         next = end.equals(LAST) ? FIRST : end;
-        reported = byServer(observed.reports().keySet());
+        reported = byServer(leader.reports().keySet());
     }
 
     /**
@@ -119,12 +119,12 @@ public final class CopyWatch {
     }
 
     /** Returns the volumes whose copies wait for a reason that has its own warning. */
-    private static Set<VolumeId> blocked(TablesView tables, Observed observed) {
+    private static Set<VolumeId> blocked(TablesView tables, LeaderView leader) {
         Set<VolumeId> blocked = new HashSet<>();
         SourceRule.active(tables).stream()
                 .filter(row -> SourceRule.state(tables, row) != SourceStatus.State.COPYING)
                 .forEach(row -> blocked.add(row.volume()));
-        for (ServerReport report : observed.reports().values()) {
+        for (ServerReport report : leader.reports().values()) {
             report.load().unreadable().forEach(range -> blocked.add(range.volume()));
             report.load().demand().refused().stream()
                     .flatMap(copy -> tables.locations().get(copy.mirror()).stream())

@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.periodic;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.health.SpaceWaits;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.space.DeviceRoom;
@@ -44,8 +43,7 @@ public final class SpaceRelief {
     }
 
     /** Returns the commands to propose now. */
-    public List<Command> due(TablesView tables, Observed observed, long now) {
-        LeaderView leader = observed.view();
+    public List<Command> due(TablesView tables, LeaderView leader, long now) {
         SpaceOrder order = new SpaceOrder(tables, leader);
         SpaceOrder.Deletions disposable =
                 order.dropDisposable(

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * The leader's in-memory state, which it uses to validate commands and answer queries. None of it
- * is replicated. The collections are not copied.
+ * is replicated.
  *
  * @param peers the metadata peers, as {@code id@host:port}; empty if the caller does not know them
  * @param levels the level of each reachable metadata peer's release, until the upgrade is finalized
@@ -36,6 +36,41 @@ public record LeaderView(
         long nowMillis,
         long clockMillis,
         Impairments impairments) {
+    /** The view of a newly elected leader. */
+    public static final LeaderView NOTHING = of(Map.of(), Set.of(), Map.of(), 0);
+
+    /** Returns the view at a check of the leader, without the list of peers. */
+    public static LeaderView of(
+            Map<ServerId, ServerReport> reports,
+            Set<ServerId> cutOff,
+            Map<String, Integer> levels,
+            long nowMillis) {
+        return new LeaderView(
+                List.of(),
+                Map.copyOf(levels),
+                Map.copyOf(reports),
+                Set.copyOf(cutOff),
+                Map.of(),
+                nowMillis,
+                nowMillis,
+                Impairments.NONE);
+    }
+
+    public LeaderView withImpairments(Impairments found) {
+        return new LeaderView(
+                peers, levels, reports, cutOff, inFlight, nowMillis, clockMillis, found);
+    }
+
+    public LeaderView withInFlight(Map<DeviceId, Usage> space) {
+        return new LeaderView(
+                peers, levels, reports, cutOff, space, nowMillis, clockMillis, impairments);
+    }
+
+    /** Returns the view for a request to this group, at this time of the leader's clock. */
+    public LeaderView at(List<String> group, long millis) {
+        return new LeaderView(
+                group, levels, reports, cutOff, inFlight, nowMillis, millis, impairments);
+    }
 
     /** Returns the servers and devices that coordinators should do without. */
     public Avoided avoided() {

@@ -3,7 +3,7 @@ package io.ashlar.metadata.raft.leader;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.catalog.Agenda;
-import io.ashlar.metadata.catalog.Observed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.DeviceChecks;
 import io.ashlar.metadata.store.LiveTables;
@@ -40,12 +40,11 @@ public final class AgendaUpdater implements AutoCloseable {
     /** The agenda also depends on which mirrors are suspect or avoided. */
     private record Inputs(
             Agenda.Basis basis, Map<ServerId, Optional<DeviceChecks>> checks, Avoided avoided) {
-        static Inputs of(long appliedIndex, Observed observed) {
+        static Inputs of(long appliedIndex, LeaderView observed) {
             Map<ServerId, Optional<DeviceChecks>> checks = new HashMap<>();
             observed.reports()
                     .forEach((server, report) -> checks.put(server, report.load().deviceChecks()));
-            return new Inputs(
-                    Agenda.Basis.of(appliedIndex, observed), checks, observed.view().avoided());
+            return new Inputs(Agenda.Basis.of(appliedIndex, observed), checks, observed.avoided());
         }
     }
 
@@ -68,7 +67,7 @@ public final class AgendaUpdater implements AutoCloseable {
     }
 
     /** Starts a pass if its inputs have changed and the pause is over. */
-    public synchronized void poll(LiveTables tables, long appliedIndex, Observed observed) {
+    public synchronized void poll(LiveTables tables, long appliedIndex, LeaderView observed) {
         if (working || System.nanoTime() - pausedUntil < 0 || worker.isShutdown()) {
             return;
         }
@@ -80,11 +79,11 @@ public final class AgendaUpdater implements AutoCloseable {
         }
     }
 
-    private void pass(LiveTables tables, long appliedIndex, Observed observed) {
+    private void pass(LiveTables tables, long appliedIndex, LeaderView observed) {
         long began = System.nanoTime();
         try {
             publish(tables.read(view -> Agenda.of(view, observed, appliedIndex, agenda, avoided)));
-            avoided = observed.view().avoided();
+            avoided = observed.avoided();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.debug("cannot compute the servers' pending work; they will poll for it instead", e);
             restart();

@@ -51,7 +51,9 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         List<Stamped> events = new ArrayList<>();
         for (int i = 0; i < commands.size() && budget > 0; i++) {
             switch (Planner.plan(
-                    tables, group.making(proposals.inFlightUsage()).view(), commands.get(i))) {
+                    tables,
+                    group.view().withInFlight(proposals.inFlightUsage()),
+                    commands.get(i))) {
                 case Plan.Proposed(Event event) -> {
                     Proposals.Proposal proposal = proposals.begin(event, nanos);
                     plans.add(Optional.of(proposal));

@@ -14,6 +14,7 @@ import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.plan.Plan;
 import io.ashlar.metadata.catalog.plan.Planner;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.table.TablesView;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 class ProposalsTest {
 
-    private static final GroupState GROUP = new GroupState(List.of(), "", 0, Duration.ZERO);
+    private static final GroupState GROUP =
+            new GroupState(List.of(), "", 0, Duration.ZERO, LeaderView.NOTHING);
 
     private final TablesView tables = catalog(4).tables();
     private final Proposals proposals = new Proposals();
@@ -35,7 +37,7 @@ class ProposalsTest {
         Plan plan =
                 Planner.plan(
                         tables,
-                        GROUP.making(proposals.inFlightUsage()).view(),
+                        GROUP.view().withInFlight(proposals.inFlightUsage()),
                         createVolume(volume, GIB, mirrors));
         return ((Plan.Proposed) plan).event();
     }

@@ -6,7 +6,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
-import io.ashlar.metadata.catalog.Observed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class ClusterSampleTest {
         ClusterSample sample =
                 ClusterSample.of(
                         catalog.tables(),
-                        new GroupState(List.of(), "m1", 0, Duration.ZERO, Observed.NOTHING));
+                        new GroupState(List.of(), "m1", 0, Duration.ZERO, LeaderView.NOTHING));
 
         assertEquals(
                 List.of(2, 1, 2, 1),

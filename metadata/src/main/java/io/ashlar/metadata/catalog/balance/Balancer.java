@@ -22,11 +22,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Runs the {@link BalancePlanner} on the leader. It bounds the work of a pass and the moves in
- * flight, and remembers recent moves, whose freed space is reported late. It keeps nothing that a
- * new leader needs. Times are nanoseconds of a monotonic clock. Not thread-safe.
+ * Runs the {@link BalancePlanner} on the leader, and starts its moves, which {@code Repairs}
+ * completes or cancels. It bounds the work of a pass and the moves in flight, and remembers recent
+ * moves, whose freed space is reported late. It keeps nothing that a new leader needs. Times are
+ * nanoseconds of a monotonic clock. Not thread-safe.
  */
-public final class MoveScheduler {
+public final class Balancer {
 
     private static final long INTERVAL = Duration.ofSeconds(1).toNanos();
 
