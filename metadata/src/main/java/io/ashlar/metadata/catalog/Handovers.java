@@ -59,14 +59,7 @@ public final class Handovers {
      * the answer has that server as both source and target, so that a repeated request succeeds.
      */
     static Answer plan(TablesView tables, LeaderView leader, Query.WantHandover query) {
-        try {
-            return planned(tables, leader, query);
-        } catch (Refusal refusal) {
-            return refusal.answer();
-        }
-    }
 
-    private static Answer planned(TablesView tables, LeaderView leader, Query.WantHandover query) {
         VolumeRow volume = Views.named(tables, query.volume());
         if (LeaseRule.basis(tables, volume.lease()).isPresent()) {
             throw Refusal.conflict(
@@ -81,10 +74,7 @@ public final class Handovers {
                                 Refusal.unavailable(
                                         "no other server can take volume '%s': it must be alive, reachable, not draining and not in maintenance mode, and have the volume's master key if there is one"
                                                 .formatted(volume.name())));
-        ServerRow row =
-                tables.servers()
-                        .get(to)
-                        .orElseThrow(() -> Refusal.notFound("no server '" + to + "'"));
+        ServerRow row = Views.server(tables, to);
         if (row.state() != ServerState.ALIVE) {
             throw Refusal.unavailable("server '%s' is not alive; choose another".formatted(to));
         }

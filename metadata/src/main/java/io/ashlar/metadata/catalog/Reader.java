@@ -57,7 +57,6 @@ import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerRow;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
@@ -95,6 +94,15 @@ public final class Reader {
      */
     public static Answer answer(
             TablesView tables, GroupState group, Supplier<Set<String>> peersDown, Query query) {
+        try {
+            return dispatch(tables, group, peersDown, query);
+        } catch (Refusal refusal) {
+            return refusal.answer();
+        }
+    }
+
+    private static Answer dispatch(
+            TablesView tables, GroupState group, Supplier<Set<String>> peersDown, Query query) {
         return switch (query) {
             case Query.ShowConditions q -> new Health(tables, group.view(), peersDown.get()).of(q);
             case Query.CountOutages() ->
@@ -104,7 +112,7 @@ public final class Reader {
             case Query.ReadVolume q ->
                     Views.volume(tables, q.volume())
                             .<Answer>map(Answer.Volume::new)
-                            .orElseGet(() -> notFound("no volume with id " + q.volume()));
+                            .orElseThrow(() -> Refusal.notFound("no volume with id " + q.volume()));
             case Query.ReadSnapshot q ->
                     new Answer.Snapshots(
                             Views.snapshot(tables, q.volume(), q.snapshot()).stream().toList());
@@ -216,28 +224,20 @@ public final class Reader {
     }
 
     private static Answer volume(TablesView tables, Query.ShowVolume q) {
-        try {
-            Optional<VolumeId> export =
-                    q.former()
-                            ? tables.formerNames()
-                                    .get(q.name())
-                                    .or(() -> DrillRule.volume(tables, q.name()))
-                            : Optional.empty();
-            if (export.isPresent()) {
-                return new Answer.Volume(Views.volume(tables, export.get()).orElseThrow());
-            }
-            VolumeRow row =
-                    q.retained()
-                            ? Views.namedOrRetained(tables, q.name())
-                            : Views.named(tables, q.name());
-            return new Answer.Volume(Views.volume(tables, row.id()).orElseThrow());
-        } catch (Refusal refusal) {
-            return refusal.answer();
+        Optional<VolumeId> export =
+                q.former()
+                        ? tables.formerNames()
+                                .get(q.name())
+                                .or(() -> DrillRule.volume(tables, q.name()))
+                        : Optional.empty();
+        if (export.isPresent()) {
+            return Views.answer(tables, export.get());
         }
-    }
-
-    private static long alive(List<ServerRow> servers) {
-        return servers.stream().filter(s -> s.state() == ServerState.ALIVE).count();
+        VolumeRow row =
+                q.retained()
+                        ? Views.namedOrRetained(tables, q.name())
+                        : Views.named(tables, q.name());
+        return Views.answer(tables, row.id());
     }
 
     private static Answer servers(TablesView tables, GroupState group, boolean details) {
@@ -269,10 +269,6 @@ public final class Reader {
         return new Answer.News(rows, from + rows.size());
     }
 
-    private static Answer notFound(String message) {
-        return new Answer.Rejected(ErrorCode.NOT_FOUND, message);
-    }
-
     private static Answer status(
             TablesView tables, GroupState group, Supplier<Set<String>> peersDown, boolean brief) {
         Optional<ClusterId> cluster = tables.cluster().id();
@@ -294,7 +290,7 @@ public final class Reader {
                     0,
                     List.of());
         }
-        List<ServerRow> servers = tables.servers().rows();
+
         Problems problems = new Problems(tables, group.view());
         HealthStatus found = HealthStatus.of(tables, group, peersDown.get());
         Function<DeviceId, String> users =
@@ -305,8 +301,8 @@ public final class Reader {
                 group.leader(),
                 group.appliedIndex(),
                 tables.tally().volumes(),
-                servers.size(),
-                (int) alive(servers),
+                tables.servers().rows().size(),
+                Views.liveServers(tables).size(),
                 found.extentsBelowPolicy(),
                 found.shortage().moving(),
                 tables.cluster().settings(),

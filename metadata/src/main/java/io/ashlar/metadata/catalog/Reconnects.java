@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -12,7 +11,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
@@ -38,10 +36,7 @@ public final class Reconnects {
     /** Answers with the live servers whose reports do not confirm the request yet. */
     static Answer plan(
             TablesView tables, Map<ServerId, ServerReport> reports, Query.WantReconnect query) {
-        Optional<VolumeId> volume = tables.names().get(query.volume());
-        if (volume.isEmpty()) {
-            return new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume '" + query.volume() + "'");
-        }
+        VolumeId volume = Views.namedOrRetained(tables, query.volume()).id();
         List<ServerId> awaited =
                 Views.liveServers(tables).stream()
                         .filter(server ->
@@ -49,7 +44,7 @@ public final class Reconnects {
                                         .reconnected()
                                         .contains(query.number()))
                         .toList();
-        return new Answer.Reconnect(volume.get(), query.number(), awaited);
+        return new Answer.Reconnect(volume, query.number(), awaited);
     }
 
     /** Records or renews a request. At the limit, the oldest is dropped until it is repeated. */

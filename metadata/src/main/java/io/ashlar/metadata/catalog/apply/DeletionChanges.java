@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
@@ -134,8 +133,7 @@ final class DeletionChanges {
                 before.published(before.publications().empty()).withNames(e.name(), List.of()),
                 row.get(),
                 e.atMillis());
-        return new Outcome.Applied(
-                new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
+        return new Outcome.Applied(Views.answer(tables, e.volume()));
     }
 
     static Outcome purged(Tables tables, Event.VolumePurged e) {

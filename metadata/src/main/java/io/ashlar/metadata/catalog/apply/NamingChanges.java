@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.apply;
 
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
@@ -69,6 +68,6 @@ final class NamingChanges {
 
     private static Outcome put(Tables tables, VolumeRow volume) {
         tables.volumes().put(volume.id(), volume);
-        return new Applied(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
+        return new Applied(Views.answer(tables, volume.id()));
     }
 }

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
@@ -41,7 +40,7 @@ final class SettingsChanges {
                 .put(id, volume.get().withPolicy(e.policy().next()).withLabels(e.labels().next()));
         put(tables, id, e.next());
         SettingsRule.changed(tables);
-        return new Applied(new Answer.Volume(Views.volume(tables, id).orElseThrow()));
+        return new Applied(Views.answer(tables, id));
     }
 
     static void put(Tables tables, VolumeId volume, Map<String, String> settings) {

@@ -104,7 +104,7 @@ final class SnapshotChanges {
             return new Stale("snapshot " + e.snapshot() + " is gone, or was published meanwhile");
         }
         tables.snapshots().put(row.get().key(), row.get().withPublications(e.next()));
-        return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
+        return new Applied(Views.answer(tables, e.volume()));
     }
 
     static Outcome labelled(Tables tables, Event.SnapshotLabelled e) {

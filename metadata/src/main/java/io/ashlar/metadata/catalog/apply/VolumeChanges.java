@@ -102,7 +102,7 @@ final class VolumeChanges {
                         .withNext(e.expected().after(e.extents().size(), e.locations().size())));
         tables.volumes().put(volume.id(), volume);
         put(tables, volume, e.extents(), e.locations());
-        return new Applied(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
+        return new Applied(Views.answer(tables, volume.id()));
     }
 
     static Outcome published(Tables tables, Event.VolumePublished e) {
@@ -116,7 +116,7 @@ final class VolumeChanges {
         }
         LossReports.published(tables, row.get(), e.next());
         tables.volumes().put(e.volume(), row.get().published(e.next()));
-        return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
+        return new Applied(Views.answer(tables, e.volume()));
     }
 
     static Outcome configured(Tables tables, Event.VolumeConfigured e) {
@@ -130,7 +130,7 @@ final class VolumeChanges {
             return new Stale("volume " + e.volume() + " is gone, or was changed meanwhile");
         }
         tables.volumes().put(e.volume(), row.get().withPolicy(e.next()));
-        return new Applied(new Answer.Volume(Views.volume(tables, e.volume()).orElseThrow()));
+        return new Applied(Views.answer(tables, e.volume()));
     }
 
     /** Removes a volume's rows. Its servers then delete its mirrors. */

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -8,6 +7,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
+import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeRow;
@@ -60,8 +60,7 @@ public final class Health {
     /** Returns the conditions of those of these volumes that exist. */
     public Answer of(Query.ShowConditions query) {
         if (query.volumes().size() > VolumePages.PAGE) {
-            return new Answer.Rejected(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "at most " + VolumePages.PAGE + " volumes can be examined at once");
         }
         return new Answer.Conditions(

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.health;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
@@ -65,10 +64,7 @@ public final class HostHealth {
     /** Says whether the hosts have connected to a server, and whether that can be told. */
     public Answer of(Query.ShowServerPaths query) {
         ServerId server = query.server();
-        Optional<ServerRow> row = tables.servers().get(server);
-        if (row.isEmpty()) {
-            return new Answer.Rejected(ErrorCode.NOT_FOUND, "no server '" + server + "'");
-        }
+        ServerRow row = Views.server(tables, server);
         List<HostPaths> hosts =
                 paths(
                                 states.absent().stream()
@@ -80,7 +76,7 @@ public final class HostHealth {
                 hosts.stream()
                         .flatMap(host -> host.in(PathCondition.State.CONNECTING).stream())
                         .anyMatch(path -> path.server().equals(server));
-        LastPathRule rule = new LastPathRule(tables, leader, row.get());
+        LastPathRule rule = new LastPathRule(tables, leader, row);
         return new Answer.ServerPaths(
                 connecting || rule.awaitsReport(),
                 byHost(hosts.stream().filter(HostHealth::lacksPaths))

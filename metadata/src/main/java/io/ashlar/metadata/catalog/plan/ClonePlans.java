@@ -29,8 +29,8 @@ final class ClonePlans {
 
     private ClonePlans() {}
 
-    static Plan clone(
-            TablesView tables, LeaderView leader, Command.CloneSnapshot c, VolumeSettings given) {
+    static Plan clone(TablesView tables, LeaderView leader, Command.CloneSnapshot c) {
+        VolumeSettings given = SettingsPlans.parse(c.settings());
         Optional<Plan> repeated = VolumePlans.repeated(tables, c.request(), c.name());
         if (repeated.isPresent()) {
             return repeated.get();
@@ -68,6 +68,7 @@ final class ClonePlans {
         labels.putAll(c.labels());
         Optional.ofNullable(parent.labels().get(MissingData.LABEL))
                 .ifPresent(missing -> labels.put(MissingData.LABEL, missing));
+        // Inherited blocks are encrypted with the parent's key, and copied without re-encryption.
         Plan creation =
                 VolumePlans.create(
                         tables,
@@ -76,10 +77,7 @@ final class ClonePlans {
                                 c.request(),
                                 c.name(),
                                 size,
-                                parent.extentBytes(), // Inherited blocks are encrypted with the
-                                // parent's key, and are
-                                // copied
-                                // without re-encryption.
+                                parent.extentBytes(),
                                 c.policy().withKey(parent.policy().key()),
                                 parent.blockBytes(),
                                 labels,
@@ -111,7 +109,7 @@ final class ClonePlans {
         return new Proposed(new Event.OriginLeft(c.volume(), c.epoch()));
     }
 
-    static Plan flatten(TablesView tables, LeaderView leader, Command.FlattenVolume c) {
+    static Plan flatten(TablesView tables, Command.FlattenVolume c) {
         VolumeRow volume = VolumePlans.existing(tables, c.volume());
         if (volume.origin().isEmpty() || volume.flattening()) {
             return Plan.DONE;

@@ -96,10 +96,8 @@ final class DelegationPlans {
         return switch (inner) {
             case Proposed(Event change) -> {
                 checkKeepsData(change);
-                Optional<String> excess = QuotaRule.excess(tables, token, change);
-                if (excess.isPresent()) {
-                    throw new Refusal(ErrorCode.OVER_QUOTA, excess.get());
-                }
+                Refusal.throwIfPresent(
+                        ErrorCode.OVER_QUOTA, QuotaRule.excess(tables, token, change));
                 StorageQuotaRule.check(tables, leader, token, change);
                 yield wrap(scope, scope.text(), change);
             }

@@ -89,15 +89,10 @@ final class DeletionPlans {
             throw Refusal.conflict(
                     "another volume has taken the name '%s' meanwhile".formatted(c.name()));
         }
-        DeletionRule.protection(tables, id)
-                .ifPresent(why -> {
-                    throw new Refusal(why);
-                });
+        Refusal.throwIfPresent(DeletionRule.protection(tables, id));
         if (!c.force()) {
-            Conflicts.ofDeletion(tables, id, c.keepSnapshots(), leader.clockMillis())
-                    .ifPresent(why -> {
-                        throw new Refusal(why);
-                    });
+            Refusal.throwIfPresent(
+                    Conflicts.ofDeletion(tables, id, c.keepSnapshots(), leader.clockMillis()));
         }
         if (!row.live()) {
             return new Event.VolumeDeleted(id, row.lease(), true, false, c.name());

@@ -4,7 +4,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
@@ -78,7 +77,7 @@ final class DrillPlans {
                         .map(DrillVolume::id)
                         .filter(id -> Views.name(tables, id).equals(name));
         if (made.isPresent()) {
-            return new Answered(new Answer.Volume(Views.volume(tables, made.get()).orElseThrow()));
+            return new Answered(Views.answer(tables, made.get()));
         }
         if (!JobPlans.job(tables, c.run().job()).volumes().contains(c.source())) {
             throw Refusal.notFound("the schedule has no volume with id " + c.source());

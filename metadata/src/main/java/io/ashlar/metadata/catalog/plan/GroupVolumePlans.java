@@ -29,7 +29,7 @@ final class GroupVolumePlans {
     private GroupVolumePlans() {}
 
     static Plan add(TablesView tables, Command.AddToReplication c) {
-        ReplicationRow row = ReplicationPlans.existing(tables, c.name());
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
         List<VolumeId> added =
                 ids(tables, c.volumes()).stream()
                         .filter(id -> !row.volumes().contains(id))
@@ -57,7 +57,7 @@ final class GroupVolumePlans {
     }
 
     static Plan match(TablesView tables, Command.MatchVolumes c) {
-        ReplicationRow row = ReplicationPlans.existing(tables, c.name());
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
         if (!row.id().equals(c.id()) || row.step() != c.step() || row.state().role().offers()) {
             throw new Refusal(
                     ErrorCode.FENCED, "replication group '" + c.name() + "' has changed meanwhile");

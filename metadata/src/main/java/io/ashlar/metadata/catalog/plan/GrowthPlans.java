@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
@@ -28,7 +27,7 @@ final class GrowthPlans {
     static Plan grow(TablesView tables, LeaderView leader, Command.GrowVolume c) {
         VolumeRow row = VolumePlans.existing(tables, c.volume());
         if (c.sizeBytes() == row.sizeBytes()) {
-            return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));
+            return new Answered(Views.answer(tables, row.id()));
         }
         if (c.sizeBytes() < row.sizeBytes()) {
             throw Refusal.invalid(

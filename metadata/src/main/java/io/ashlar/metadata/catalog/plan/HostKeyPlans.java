@@ -9,7 +9,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.PathStates;
-import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -125,11 +124,7 @@ final class HostKeyPlans {
     }
 
     private static void checkPaths(PathStates states, String host) {
-        if (!states.unreported().isEmpty()) {
-            throw Refusal.unavailable(
-                    "the metadata leader does not know the NVMe paths on %s yet: try again in a moment"
-                            .formatted(Placement.names(states.unreported())));
-        }
+        states.requireReports();
         List<NvmeConnection> paths =
                 states.connections().filter(path -> path.subsystem().host().equals(host)).toList();
         if (paths.isEmpty()

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
-import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.TablesView;
@@ -11,14 +11,11 @@ import io.ashlar.metadata.table.TablesView;
 final class IdentityPlans {
     private IdentityPlans() {}
 
-    static Plan adopt(TablesView tables, LeaderView leader, Command.AdoptIdentity c) {
+    static Plan adopt(TablesView tables, Command.AdoptIdentity c) {
         if (IdentityRule.of(tables, c.row().volume()).equals(c.row().identity())) {
             return Plan.DONE;
         }
-        IdentityRule.obstacle(tables, c.row())
-                .ifPresent(reason -> {
-                    throw Refusal.inUse(reason);
-                });
+        Refusal.throwIfPresent(ErrorCode.IN_USE, IdentityRule.obstacle(tables, c.row()));
         return new Plan.Proposed(new Event.IdentityAdopted(c.row()));
     }
 }

@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.IdleRule;
-import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.table.TablesView;
@@ -12,7 +11,7 @@ import java.util.List;
 final class IdlePlans {
     private IdlePlans() {}
 
-    static Plan record(TablesView tables, LeaderView leader, Command.RecordIdleExtents c) {
+    static Plan record(TablesView tables, Command.RecordIdleExtents c) {
         RollbackPlans.checkSize(c.extents(), ExtentFlush.MAX_PER_REPORT);
         ServerPlans.process(tables, c.process().server(), c.process().nonce());
         List<ExtentFlush> advancing =

@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.JobRule;
@@ -10,7 +9,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProtectionRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.StoreRule;
-import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
@@ -92,15 +90,8 @@ final class JobPlans {
                     "the backup job cannot start: it is already running, or the runner is busy");
         }
         String name = "backup-" + SchedulePlans.time(c.now()) + "-" + job.id();
-        List<Command.WantedSnapshot> wanted =
-                names(tables, job).stream()
-                        .map(volume -> new Command.WantedSnapshot(volume, name))
-                        .toList();
         try {
-            List<SnapshotRow> rows =
-                    SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
-                            .map(row -> row.of(job.id()))
-                            .toList();
+            List<SnapshotRow> rows = SchedulePlans.snapshots(tables, job, name, c.now());
             return Plan.unlessConflict(
                     tables,
                     leader,
@@ -112,12 +103,10 @@ final class JobPlans {
                             tables.cluster().next(),
                             rows));
         } catch (Refusal refusal) {
-            Answer.Rejected why = refusal.answer();
-            if (why.code() == ErrorCode.UNAVAILABLE) {
-                throw refusal; // a new leader needs a heartbeat from every server first
-            }
+
             return new Proposed(
-                    new Event.JobNotStarted(job.id(), c.epoch(), c.now(), oneLine(why.message())));
+                    new Event.JobNotStarted(
+                            job.id(), c.epoch(), c.now(), oneLine(SchedulePlans.failure(refusal))));
         }
     }
 
@@ -194,10 +183,6 @@ final class JobPlans {
         return tables.jobs()
                 .get(id)
                 .orElseThrow(() -> Refusal.notFound("no backup schedule " + id));
-    }
-
-    private static List<String> names(TablesView tables, JobRow job) {
-        return job.volumes().stream().map(id -> Views.name(tables, id)).toList();
     }
 
     /**

@@ -31,7 +31,7 @@ final class MaintenancePlans {
     private MaintenancePlans() {}
 
     static Plan enter(TablesView tables, LeaderView leader, Command.EnterMaintenance c) {
-        ServerRow row = ServerPlans.server(tables, c.server());
+        ServerRow row = Views.server(tables, c.server());
         if (c.duration().compareTo(SHORTEST) < 0 || c.duration().compareTo(LONGEST) > 0) {
             throw Refusal.invalid(
                     "maintenance mode must last between 1 second and 7 days; drain a server that is away for longer");
@@ -62,12 +62,12 @@ final class MaintenancePlans {
     }
 
     static Plan exit(TablesView tables, Command.ExitMaintenance c) {
-        return change(tables, ServerPlans.server(tables, c.server()), Optional.empty());
+        return change(tables, Views.server(tables, c.server()), Optional.empty());
     }
 
     /** Changes nothing if the window has been renewed or ended since the leader saw it run out. */
     static Plan expire(TablesView tables, Command.ExpireMaintenance c) {
-        ServerRow row = ServerPlans.server(tables, c.server());
+        ServerRow row = Views.server(tables, c.server());
         return change(
                 tables,
                 row,
@@ -96,7 +96,7 @@ final class MaintenancePlans {
      */
     static void checkLease(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
-        if (!ServerPlans.server(tables, server).inMaintenance()) {
+        if (!Views.server(tables, server).inMaintenance()) {
             return;
         }
         VolumeView view = Views.volume(tables, volume.id()).orElseThrow();
@@ -125,6 +125,6 @@ final class MaintenancePlans {
         return extent.current().stream()
                 .filter(mirror -> Availability.isOnline(tables, mirror))
                 .map(mirror -> Views.serverOf(tables, mirror))
-                .anyMatch(at -> !ServerPlans.server(tables, at).inMaintenance());
+                .anyMatch(at -> !Views.server(tables, at).inMaintenance());
     }
 }

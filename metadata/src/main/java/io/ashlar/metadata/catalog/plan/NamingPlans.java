@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
@@ -47,11 +46,11 @@ final class NamingPlans {
                         .get(c.name())
                         .filter(id -> !c.force() && Views.name(tables, id).equals(c.newName()));
         if (repeated.isPresent()) {
-            return unchanged(tables, repeated.get());
+            return new Answered(Views.answer(tables, repeated.get()));
         }
         VolumeRow volume = Views.named(tables, c.name());
         if (c.name().equals(c.newName()) && (!c.force() || volume.formerNames().isEmpty())) {
-            return unchanged(tables, volume.id());
+            return new Answered(Views.answer(tables, volume.id()));
         }
         VolumePlans.checkName("volume", c.newName());
         OperationPlans.checkNoJob(tables, c.name(), leader.clockMillis());
@@ -110,7 +109,7 @@ final class NamingPlans {
         }
     }
 
-    static Plan label(TablesView tables, LeaderView leader, Command.SetLabels c) {
+    static Plan label(TablesView tables, Command.SetLabels c) {
         VolumeRow volume = Views.named(tables, c.volume());
         Map<String, String> next =
                 CompressionRule.stored(volume.labels(), checkedLabels(volume.labels(), c));
@@ -124,7 +123,7 @@ final class NamingPlans {
         }
 
         return next.equals(volume.labels())
-                ? unchanged(tables, volume.id())
+                ? new Answered(Views.answer(tables, volume.id()))
                 : new Proposed(new Event.VolumeLabelled(volume.id(), volume.labels(), next));
     }
 
@@ -192,9 +191,5 @@ final class NamingPlans {
         } catch (StorageException e) {
             throw new Refusal(e.code(), String.valueOf(e.getMessage()));
         }
-    }
-
-    private static Plan unchanged(TablesView tables, VolumeId volume) {
-        return new Answered(new Answer.Volume(Views.volume(tables, volume).orElseThrow()));
     }
 }

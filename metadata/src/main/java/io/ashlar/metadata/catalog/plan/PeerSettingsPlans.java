@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.replication.ReplicationRow;
 import io.ashlar.metadata.model.replication.ReplicationSettings;
@@ -16,9 +17,9 @@ final class PeerSettingsPlans {
 
     /** The primary takes the replica's period, because it judges the lag by that. */
     static Plan period(TablesView tables, Command.ReportPeriod c) {
-        ReplicationRow row = ReplicationPlans.existing(tables, c.name());
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
         if (!row.id().equals(c.id()) || !row.remote().equals(c.remote())) {
-            throw ReplicationPlans.notFound(c.name());
+            throw ReplicationRule.notFound(c.name());
         }
         if (c.every().seconds() < ReplicationSettings.MIN_SECONDS
                 || c.every().seconds() > ReplicationSettings.MAX_SECONDS) {
@@ -37,8 +38,8 @@ final class PeerSettingsPlans {
     }
 
     static Plan settings(TablesView tables, Command.RecordPeerSettings c) {
-        if (!ReplicationPlans.existing(tables, c.name()).id().equals(c.id())) {
-            throw ReplicationPlans.notFound(c.name());
+        if (!ReplicationRule.existing(tables, c.name()).id().equals(c.id())) {
+            throw ReplicationRule.notFound(c.name());
         }
         return new Plan.Proposed(
                 new Event.PeerSettingsRecorded(c.name(), c.id(), c.settings(), Optional.empty()));

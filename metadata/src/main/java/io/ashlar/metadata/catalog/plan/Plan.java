@@ -6,7 +6,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.TablesView;
-import java.util.Optional;
 
 /**
  * The leader's decision on a command, based on the current tables: either an immediate answer, or
@@ -27,11 +26,7 @@ public sealed interface Plan {
 
     /** Proposes an event, or throws a {@link Refusal} if it conflicts with a rewrite or a hold. */
     static Plan unlessConflict(TablesView tables, LeaderView leader, Event event) {
-        Optional<Answer.Rejected> conflict =
-                Conflicts.whenPlanned(tables, event, leader.clockMillis());
-        if (conflict.isPresent()) {
-            throw new Refusal(conflict.get());
-        }
+        Refusal.throwIfPresent(Conflicts.whenPlanned(tables, event, leader.clockMillis()));
         return new Proposed(event);
     }
 }

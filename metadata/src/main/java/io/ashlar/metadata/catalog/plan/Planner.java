@@ -51,12 +51,12 @@ public final class Planner {
                             SettingsPlans.parse(c.settings()));
             case Command.GrowVolume c -> GrowthPlans.grow(tables, leader, c);
             case Command.ConfigureVolume c -> PolicyPlans.configure(tables, leader, c);
-            case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, leader, c);
-            case Command.SnapshotTaken c -> SnapshotPlans.taken(tables, leader, c);
+            case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, c);
+            case Command.SnapshotTaken c -> SnapshotPlans.taken(tables, c);
             case Command.DeleteSnapshot c -> SnapshotPlans.delete(tables, c);
             case Command.AdvanceSnapshot c -> SnapshotGroupPlans.advance(tables, c);
             case Command.GiveUpSnapshot c -> SnapshotGroupPlans.giveUp(tables, c);
-            case Command.SetSelector c -> SelectorPlans.set(tables, leader, c);
+            case Command.SetSelector c -> SelectorPlans.set(tables, c);
             case Command.RemoveSelector c -> SelectorPlans.remove(tables, c);
             case Command.SetStore c -> StorePlans.set(tables, c);
             case Command.RemoveStore c -> StorePlans.remove(tables, c);
@@ -84,10 +84,9 @@ public final class Planner {
             case Command.RecordBackup c -> JobPlans.record(tables, c);
             case Command.RegisterRunner c -> JobPlans.register(tables, c);
             case Command.RemoveRunner c -> JobPlans.remove(tables, c);
-            case Command.CloneSnapshot c ->
-                    ClonePlans.clone(tables, leader, c, SettingsPlans.parse(c.settings()));
+            case Command.CloneSnapshot c -> ClonePlans.clone(tables, leader, c);
             case Command.OriginCopied c -> ClonePlans.copied(tables, c);
-            case Command.FlattenVolume c -> ClonePlans.flatten(tables, leader, c);
+            case Command.FlattenVolume c -> ClonePlans.flatten(tables, c);
             case Command.RecordTrimmed c -> ClonePlans.trimmed(tables, c);
             case Command.PublishVolume c -> PublicationPlans.publish(tables, leader, c);
             case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
@@ -109,7 +108,7 @@ public final class Planner {
             case Command.SetDeviceSlow c -> ServerPlans.slow(tables, c);
             case Command.ReportDevice c -> ServerPlans.report(tables, c);
             case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
-            case Command.RecordIdleExtents c -> IdlePlans.record(tables, leader, c);
+            case Command.RecordIdleExtents c -> IdlePlans.record(tables, c);
             case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
             case Command.RelistMirror c -> RollbackPlans.relist(tables, c);
             case Command.ExpireServer c -> ServerPlans.expire(tables, c);
@@ -144,7 +143,7 @@ public final class Planner {
             case Command.RotateHostKey c -> HostKeyPlans.rotate(tables, c);
             case Command.ConfirmHostKey c -> HostKeyPlans.confirm(tables, leader, c);
             case Command.RemoveHostKey c -> HostKeyPlans.remove(tables, c);
-            case Command.AdoptIdentity c -> IdentityPlans.adopt(tables, leader, c);
+            case Command.AdoptIdentity c -> IdentityPlans.adopt(tables, c);
             case Command.DropPoints c -> PointSpacePlans.drop(tables, c);
             case Command.AddToReplication c -> GroupVolumePlans.add(tables, c);
             case Command.MatchVolumes c -> GroupVolumePlans.match(tables, c);
@@ -152,7 +151,7 @@ public final class Planner {
             case Command.RecordPeerSettings c -> PeerSettingsPlans.settings(tables, c);
             case Command.RecordIdle c -> ReplicationPlans.idle(tables, c);
             case Command.LabelSnapshot c -> NamingPlans.label(tables, c);
-            case Command.SetLabels c -> NamingPlans.label(tables, leader, c);
+            case Command.SetLabels c -> NamingPlans.label(tables, c);
             case Command.CreateToken c -> TokenPlans.create(tables, leader, c);
             case Command.RenewToken c -> TokenPlans.renew(tables, leader, c);
             case Command.RevokeToken c -> TokenPlans.revoke(tables, c);

@@ -41,7 +41,7 @@ final class PointSpacePlans {
 
     /** Ignores the points that are gone, or that the group needs by now. */
     static Plan drop(TablesView tables, Command.DropPoints c) {
-        ReplicationRow row = ReplicationPlans.existing(tables, c.name());
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
         ReplicationState state = row.state();
         List<ReplicationPoint> dropped =
                 Stream.concat(

@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
@@ -39,7 +38,7 @@ final class PolicyPlans {
                         .orElseGet(() -> VolumePlans.existing(tables, c.volume()));
         VolumePolicy next = withDeferral(tables, row, c.next());
         if (row.policy().equals(next)) {
-            return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));
+            return new Answered(Views.answer(tables, row.id()));
         }
         if (!row.policy()
                 .equals(c.expected().withMinCopiesDeferred(row.policy().minCopiesDeferred()))) {

@@ -3,14 +3,12 @@ package io.ashlar.metadata.catalog.plan;
 import io.ashlar.common.id.NodeNqn;
 import io.ashlar.common.id.Nqn;
 import io.ashlar.common.id.SnapshotName;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.HostKeyRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.PathStates;
-import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -88,7 +86,7 @@ final class PublicationPlans {
             if (kept.rows().size() < stored().rows().size()) {
                 return changedTo(new Publications(kept.changes() + 1, kept.rows()));
             }
-            return new Answered(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
+            return new Answered(Views.answer(tables, volume.id()));
         }
     }
 
@@ -152,11 +150,7 @@ final class PublicationPlans {
                     "NVMe host %s has lost its last path to %s, and may try to reconnect without a secret: first connect it again, or unpublish the volume"
                             .formatted(host, target.label()));
         }
-        if (!states.unreported().isEmpty()) {
-            throw Refusal.unavailable(
-                    "the metadata leader does not know the NVMe paths on %s yet: try again in a moment"
-                            .formatted(Placement.names(states.unreported())));
-        }
+        states.requireReports();
     }
 
     /** Returns the list with the new publication, or empty if that exists already. */

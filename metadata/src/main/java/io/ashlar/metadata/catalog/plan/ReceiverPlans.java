@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.plan;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.ReceiverRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
@@ -25,10 +26,8 @@ final class ReceiverPlans {
         if (row.settings().length() > MAX_SETTINGS_LENGTH) {
             throw Refusal.invalid("the settings of a receiver take at most 64 KiB");
         }
-        ReceiverRule.obstacleToAdding(tables, row.name())
-                .ifPresent(reason -> {
-                    throw Refusal.conflict(reason);
-                });
+        Refusal.throwIfPresent(
+                ErrorCode.CONFLICT, ReceiverRule.obstacleToAdding(tables, row.name()));
         return new Plan.Proposed(new Event.ReceiverAdded(row.with(Delivery.NONE)));
     }
 

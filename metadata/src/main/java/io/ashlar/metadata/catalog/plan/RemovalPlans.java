@@ -36,7 +36,7 @@ final class RemovalPlans {
 
     static Plan server(TablesView tables, LeaderView leader, Command.RemoveServer c) {
         ServerId server = c.server();
-        ServerRow row = ServerPlans.server(tables, server);
+        ServerRow row = Views.server(tables, server);
         if (row.state() == ServerState.ALIVE) {
             throw Refusal.inUse(
                     "server '%s' is alive: drain it, stop it, and remove it then"
@@ -53,12 +53,7 @@ final class RemovalPlans {
     }
 
     static Plan device(TablesView tables, Command.RemoveDevice c) {
-        DeviceRow row =
-                Views.deviceOnServer(tables, c.device(), c.server())
-                        .orElseThrow(() ->
-                                Refusal.notFound(
-                                        "server '%s' has no device %s"
-                                                .formatted(c.server(), c.device())));
+        DeviceRow row = ServerPlans.device(tables, c.server(), c.device());
         String what = "device %s of server '%s'".formatted(row.path(), c.server());
         if (row.state() == DeviceState.ONLINE) {
             throw Refusal.inUse(

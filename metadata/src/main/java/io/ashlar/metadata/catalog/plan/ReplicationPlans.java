@@ -88,7 +88,7 @@ final class ReplicationPlans {
     }
 
     static Plan configure(TablesView tables, Command.ConfigureReplication c) {
-        ReplicationRow row = existing(tables, c.name());
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
         return proposed(
                 tables,
                 Optional.of(row),
@@ -99,7 +99,7 @@ final class ReplicationPlans {
     }
 
     static Plan delete(TablesView tables, Command.DeleteReplication c) {
-        ReplicationRow row = existing(tables, c.name());
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
         if (row.state().role().offers() == c.volumes()) {
             throw Refusal.conflict(
                     (c.volumes()
@@ -109,20 +109,19 @@ final class ReplicationPlans {
         }
         if (c.volumes()) {
             HoldRule holds = HoldRule.withoutClock(tables);
-            row.volumes().stream()
-                    .flatMap(id -> holds.list(Optional.of(id)).stream())
-                    .filter(hold -> hold.kind() == Hold.Kind.PROCESS)
-                    .findAny()
-                    .ifPresent(hold -> {
-                        throw new Refusal(HoldRule.refusal(hold));
-                    });
+            Refusal.throwIfPresent(
+                    row.volumes().stream()
+                            .flatMap(id -> holds.list(Optional.of(id)).stream())
+                            .filter(hold -> hold.kind() == Hold.Kind.PROCESS)
+                            .findAny()
+                            .map(HoldRule::refusal));
         }
         return new Plan.Proposed(
                 new Event.ReplicationDeleted(row.name(), row.id(), row.version(), c.volumes()));
     }
 
     static Plan advance(TablesView tables, LeaderView leader, Command.AdvanceReplication c) {
-        ReplicationRow row = existing(tables, c.name());
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
         ReplicationState next = ReplicationRule.withoutLostPoints(tables, row, c.state());
         if (!row.id().equals(c.id())
                 || row.step() != c.step()
@@ -201,14 +200,6 @@ final class ReplicationPlans {
                 : new Plan.Proposed(new Event.IdleRecorded(c.volume(), c.epoch(), c.seqs()));
     }
 
-    static ReplicationRow existing(TablesView tables, String name) {
-        return tables.table(Schema.REPLICATIONS).get(name).orElseThrow(() -> notFound(name));
-    }
-
-    static Refusal notFound(String name) {
-        return Refusal.notFound("there is no replication group '" + name + "'");
-    }
-
     static Plan changed(
             TablesView tables,
             ReplicationRow row,
@@ -221,22 +212,14 @@ final class ReplicationPlans {
 
     private static Plan proposed(
             TablesView tables, Optional<ReplicationRow> before, ReplicationRow next) {
-        checkVolumes(tables, before, next);
+        Refusal.throwIfPresent(ReplicationRule.obstacle(tables, before, next));
         return new Plan.Proposed(
                 new Event.ReplicationChanged(next, ReplicationRule.losses(tables, next)));
     }
 
     static Plan revised(TablesView tables, ReplicationRow before, ReplicationRow next) {
-        checkVolumes(tables, Optional.of(before), next);
+        Refusal.throwIfPresent(ReplicationRule.obstacle(tables, Optional.of(before), next));
         return new Plan.Proposed(
                 new Event.ReplicationRevised(next, ReplicationRule.losses(tables, next)));
-    }
-
-    private static void checkVolumes(
-            TablesView tables, Optional<ReplicationRow> before, ReplicationRow next) {
-        ReplicationRule.obstacle(tables, before, next)
-                .ifPresent(why -> {
-                    throw new Refusal(why);
-                });
     }
 }

@@ -62,10 +62,7 @@ final class RewritePlans {
     }
 
     private static void checkFirst(TablesView tables, VolumeRow volume, RewriteRow wanted) {
-        ReplicationRule.fenced(tables, volume.id())
-                .ifPresent(reason -> {
-                    throw Refusal.inUse(reason);
-                });
+        Refusal.throwIfPresent(ErrorCode.IN_USE, ReplicationRule.fenced(tables, volume.id()));
         if (!volume.publications().rows().isEmpty()) {
             throw Refusal.inUse(
                     "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' first"
@@ -147,10 +144,7 @@ final class RewritePlans {
                     "this is not a valid state of the rewrite of volume '%s'"
                             .formatted(volume.name()));
         }
-        RewriteRule.notReady(tables, row, next)
-                .ifPresent(why -> {
-                    throw new Refusal(why);
-                });
+        Refusal.throwIfPresent(RewriteRule.notReady(tables, row, next));
         if (!c.required().isEmpty()) {
             leader.requireReports(tables);
             SpaceRule.shortage(tables, leader, volume, c.required())
@@ -191,14 +185,13 @@ final class RewritePlans {
      * export name.
      */
     static void checkPublication(TablesView tables, Command.PublishVolume c) {
-        tables.names()
-                .get(c.volume())
-                .flatMap(volume ->
-                        RewriteRule.busy(tables, volume)
-                                .or(() -> ReplicationRule.fenced(tables, volume)))
-                .ifPresent(reason -> {
-                    throw Refusal.inUse(reason);
-                });
+        Refusal.throwIfPresent(
+                ErrorCode.IN_USE,
+                tables.names()
+                        .get(c.volume())
+                        .flatMap(volume ->
+                                RewriteRule.busy(tables, volume)
+                                        .or(() -> ReplicationRule.fenced(tables, volume))));
         if (Set.of(RewriteRow.NODE, ReplicationRow.NODE, DeletedVolume.NODE).contains(c.node())) {
             throw Refusal.invalid("the node name '%s' is reserved".formatted(c.node()));
         }

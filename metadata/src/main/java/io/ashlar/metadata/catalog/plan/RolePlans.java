@@ -30,7 +30,7 @@ final class RolePlans {
     private RolePlans() {}
 
     static Plan change(TablesView tables, Command.ChangeRole c) {
-        ReplicationRow row = ReplicationPlans.existing(tables, c.name());
+        ReplicationRow row = ReplicationRule.existing(tables, c.name());
         ReplicationState state = row.state();
         ReplicationState next =
                 switch (c.change()) {
@@ -127,7 +127,7 @@ final class RolePlans {
                         .filter(found ->
                                 found.id().equals(call.group())
                                         && found.remote().equals(c.remote()))
-                        .orElseThrow(() -> ReplicationPlans.notFound(c.name()));
+                        .orElseThrow(() -> ReplicationRule.notFound(c.name()));
         ReplicationStatus status = row.status();
         if (tables.cluster().id().orElseThrow().toString().equals(call.cluster())
                 || !(status.peerCluster().isEmpty()

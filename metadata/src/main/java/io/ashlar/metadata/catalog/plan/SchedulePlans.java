@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.plan;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
@@ -95,10 +94,7 @@ final class SchedulePlans {
 
     /** Checks the settings of a schedule for these volumes, or of a selector, which has none. */
     static void check(TablesView tables, ScheduleSettings settings, List<VolumeId> volumes) {
-        settings.problem()
-                .ifPresent(problem -> {
-                    throw Refusal.invalid(problem);
-                });
+        Refusal.throwIfPresent(ErrorCode.INVALID, settings.problem());
         settings.backup().ifPresent(task -> JobPlans.check(tables, task, volumes));
     }
 
@@ -189,15 +185,8 @@ final class SchedulePlans {
                                 Refusal.conflict(
                                         "the schedule has already run for this time, or was removed"));
         String name = "auto-" + time(c.now()) + "-" + schedule.every();
-        List<Command.WantedSnapshot> wanted =
-                schedule.volumes().stream()
-                        .map(id -> new Command.WantedSnapshot(Views.name(tables, id), name))
-                        .toList();
         try {
-            List<SnapshotRow> rows =
-                    SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
-                            .map(row -> row.of(schedule.id()))
-                            .toList();
+            List<SnapshotRow> rows = snapshots(tables, schedule, name, c.now());
             Event.ScheduleFired fired =
                     new Event.ScheduleFired(
                             schedule.id(), c.moment(), tables.cluster().next(), rows);
@@ -214,12 +203,30 @@ final class SchedulePlans {
             }
             return Plan.unlessConflict(tables, leader, fired);
         } catch (Refusal refusal) {
-            Answer.Rejected why = refusal.answer();
-            if (why.code() == ErrorCode.UNAVAILABLE) {
-                throw refusal; // a new leader needs a heartbeat from every server first
-            }
-            return new Proposed(new Event.ScheduleFailed(schedule.id(), c.moment(), why.message()));
+
+            return new Proposed(
+                    new Event.ScheduleFailed(schedule.id(), c.moment(), failure(refusal)));
         }
+    }
+
+    /** Returns the snapshots of one run of a schedule. */
+    static List<SnapshotRow> snapshots(
+            TablesView tables, Schedule schedule, String name, long atMillis) {
+        List<Command.WantedSnapshot> wanted =
+                schedule.volumes().stream()
+                        .map(id -> new Command.WantedSnapshot(Views.name(tables, id), name))
+                        .toList();
+        return SnapshotPlans.rows(tables, wanted, atMillis, true).stream()
+                .map(row -> row.of(schedule.id()))
+                .toList();
+    }
+
+    /** Returns the failure to record for a refused run. A temporary refusal is thrown again. */
+    static String failure(Refusal refusal) {
+        if (refusal.answer().code() == ErrorCode.UNAVAILABLE) {
+            throw refusal; // a new leader needs a heartbeat from every server first
+        }
+        return refusal.answer().message();
     }
 
     static String time(long millis) {

@@ -35,7 +35,7 @@ final class SelectorPlans {
 
     private SelectorPlans() {}
 
-    static Plan set(TablesView tables, LeaderView leader, Command.SetSelector c) {
+    static Plan set(TablesView tables, Command.SetSelector c) {
         if (c.labels().isEmpty()) {
             throw Refusal.invalid("a selector needs at least one label");
         }

@@ -183,14 +183,8 @@ final class ServerPlans {
                 : new Proposed(new Event.DeviceReported(c.server(), c.device(), state));
     }
 
-    static ServerRow server(TablesView tables, ServerId server) {
-        return tables.servers()
-                .get(server)
-                .orElseThrow(() -> Refusal.notFound("no server '" + server + "'"));
-    }
-
     static Plan drain(TablesView tables, LeaderView leader, Command.DrainServer c) {
-        ServerRow row = server(tables, c.server());
+        ServerRow row = Views.server(tables, c.server());
         if (c.draining() && !row.draining() && !c.force()) {
             new LastPathRule(tables, leader, row).check("be drained");
         }

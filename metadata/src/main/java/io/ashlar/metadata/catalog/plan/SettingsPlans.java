@@ -34,7 +34,7 @@ final class SettingsPlans {
                         tables, volume, checked(() -> given.applyTo(volume.policy())));
         Map<String, String> labels =
                 !given.toLabels().isEmpty()
-                                && NamingPlans.label(tables, leader, labelChange(c))
+                                && NamingPlans.label(tables, labelChange(c))
                                         instanceof Proposed(Event.VolumeLabelled e)
                         ? e.next()
                         : volume.labels();

@@ -9,7 +9,6 @@ import io.ashlar.metadata.catalog.plan.Plan.Answered;
 import io.ashlar.metadata.catalog.plan.Plan.Proposed;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.JobRule;
-import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -39,7 +38,7 @@ public final class SnapshotPlans {
 
     private SnapshotPlans() {}
 
-    static Plan plan(TablesView tables, LeaderView leader, Command.PlanSnapshots c) {
+    static Plan plan(TablesView tables, Command.PlanSnapshots c) {
         Optional<VolumeId> made = tables.requests().get(c.request());
         if (made.isPresent()) {
             return new Answered(repeated(tables, c, made.get().value()));
@@ -48,13 +47,12 @@ public final class SnapshotPlans {
                 new Event.SnapshotsPlanned(
                         c.request(),
                         tables.cluster().next(),
-                        rows(tables, leader, c.snapshots(), c.atMillis(), c.together())));
+                        rows(tables, c.snapshots(), c.atMillis(), c.together())));
     }
 
     /** Returns the rows of new snapshots, with the next ids. */
     static List<SnapshotRow> rows(
             TablesView tables,
-            LeaderView leader,
             List<Command.WantedSnapshot> snapshots,
             long atMillis,
             boolean together) {
@@ -154,7 +152,7 @@ public final class SnapshotPlans {
         }
     }
 
-    static Plan taken(TablesView tables, LeaderView leader, Command.SnapshotTaken c) {
+    static Plan taken(TablesView tables, Command.SnapshotTaken c) {
         SnapshotRow row =
                 Views.snapshot(tables, c.volume(), c.snapshot())
                         .orElseThrow(() ->

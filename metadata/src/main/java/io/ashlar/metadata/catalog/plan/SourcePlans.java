@@ -156,10 +156,7 @@ final class SourcePlans {
     }
 
     static Plan remove(TablesView tables, Command.RemoveSource c) {
-        SourceRule.busy(tables, c.volume())
-                .ifPresent(reason -> {
-                    throw Refusal.inUse(reason);
-                });
+        Refusal.throwIfPresent(ErrorCode.IN_USE, SourceRule.busy(tables, c.volume()));
         return tables.table(Schema.SOURCES)
                 .get(c.volume())
                 .<Plan>map(row ->

@@ -27,10 +27,7 @@ final class StorePlans {
         } else if (row.sealed().length() > MAX_SEALED_LENGTH) {
             throw Refusal.invalid("the settings of a store take at most 64 KiB");
         }
-        StoreRule.obstacleToSetting(tables, row)
-                .ifPresent(reason -> {
-                    throw Refusal.conflict(reason);
-                });
+        Refusal.throwIfPresent(ErrorCode.CONFLICT, StoreRule.obstacleToSetting(tables, row));
         return tables.table(Schema.STORES).get(row.name()).equals(Optional.of(row))
                 ? Plan.DONE
                 : new Plan.Proposed(new Event.StoreSet(row));
@@ -45,10 +42,7 @@ final class StorePlans {
             throw Refusal.conflict(
                     "store '%s' has another key, and was not removed".formatted(c.name()));
         }
-        StoreRule.obstacleToRemoval(tables, row.get())
-                .ifPresent(reason -> {
-                    throw new Refusal(ErrorCode.IN_USE, reason);
-                });
+        Refusal.throwIfPresent(ErrorCode.IN_USE, StoreRule.obstacleToRemoval(tables, row.get()));
         return new Plan.Proposed(new Event.StoreRemoved(c.name(), c.keyId()));
     }
 

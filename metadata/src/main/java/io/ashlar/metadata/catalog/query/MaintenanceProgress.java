@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.query;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.LastPathRule;
@@ -16,7 +15,6 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -25,11 +23,7 @@ public final class MaintenanceProgress {
     private MaintenanceProgress() {}
 
     public static Answer answer(TablesView tables, LeaderView leader, ServerId server) {
-        Optional<ServerRow> found = tables.servers().get(server);
-        if (found.isEmpty()) {
-            return new Answer.Rejected(ErrorCode.NOT_FOUND, "no server '" + server + "'");
-        }
-        ServerRow row = found.get();
+        ServerRow row = Views.server(tables, server);
         MaintenanceRule rule = new MaintenanceRule(tables, leader, server);
         Set<String> resyncing = new TreeSet<>();
         Set<String> failed = new TreeSet<>();

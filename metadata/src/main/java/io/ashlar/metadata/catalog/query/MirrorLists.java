@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.query;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.KnownIds;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -12,6 +11,7 @@ import io.ashlar.metadata.catalog.rules.EndedSnapshots;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RecoveryRule;
 import io.ashlar.metadata.catalog.rules.RollbackRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
@@ -42,11 +42,9 @@ public final class MirrorLists {
     private MirrorLists() {}
 
     public static Answer answer(TablesView tables, Query.ListMirrors q) {
-        if (tables.servers().get(q.server()).isEmpty()) {
-            // Reject an unknown server instead of sending an empty list. It may belong to another
-            // cluster, and would delete all its mirrors.
-            return new Answer.Rejected(ErrorCode.NOT_FOUND, "no server '" + q.server() + "'");
-        }
+        // Reject an unknown server instead of sending an empty list. It may belong to another
+        // cluster, and would delete all its mirrors.
+        ServerId server = Views.server(tables, q.server()).id();
         ClusterRow cluster = tables.cluster();
         long gone = tables.tally().mirrorsGone();
         if (cluster.snapshotsEnded() == q.snapshotsEnded() && gone == q.mirrorsGone()) {
@@ -58,7 +56,7 @@ public final class MirrorLists {
                         : Optional.empty();
         boolean listsSnapshots = ended.isEmpty();
         boolean listsMirrors = listsSnapshots || gone != q.mirrorsGone();
-        Map<MirrorId, VolumeId> mirrors = listsMirrors ? placed(tables, q.server()) : Map.of();
+        Map<MirrorId, VolumeId> mirrors = listsMirrors ? placed(tables, server) : Map.of();
         return new Answer.MirrorsOn(
                 List.copyOf(mirrors.keySet()),
                 listsMirrors ? cluster.knownMirrors() : KnownIds.NONE,

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.query;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.rules.IdentityRule;
@@ -23,16 +22,7 @@ public final class ReplicatedSettings {
     private ReplicatedSettings() {}
 
     public static Answer answer(TablesView tables, Query.CompareSettings q) {
-        return tables.table(Schema.REPLICATIONS)
-                .get(q.name())
-                .map(group -> answer(tables, group))
-                .orElseGet(() ->
-                        new Answer.Rejected(
-                                ErrorCode.NOT_FOUND,
-                                "there is no replication group '" + q.name() + "'"));
-    }
-
-    private static Answer answer(TablesView tables, ReplicationRow group) {
+        ReplicationRow group = ReplicationRule.existing(tables, q.name());
         List<ScheduleRow> schedules = VolumeSchedules.snapshots(tables, group.volumes());
         return new Answer.ComparedSettings(
                 new GroupSettings(

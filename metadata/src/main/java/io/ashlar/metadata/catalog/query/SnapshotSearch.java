@@ -1,9 +1,9 @@
 package io.ashlar.metadata.catalog.query;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.FoundSnapshot;
 import io.ashlar.metadata.model.Labels;
@@ -34,8 +34,7 @@ public final class SnapshotSearch {
         if (!cursor.matches()
                 || cursor.group(1).compareTo(stem) < 0
                 || cursor.group(1).compareTo(last) > 0) {
-            return new Answer.Rejected(
-                    ErrorCode.INVALID, "the cursor is not from a page of this list");
+            throw Refusal.invalid("the cursor is not from a page of this list");
         }
         List<Map.Entry<String, VolumeId>> volumes =
                 tables.names().page(cursor.group(1), last, MAX_VOLUMES);

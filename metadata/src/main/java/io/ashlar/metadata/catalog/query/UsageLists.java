@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog.query;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -63,20 +62,10 @@ public final class UsageLists {
 
     private UsageLists() {}
 
-    /** Answers with the totals and a page of volumes. */
-    public static Answer answer(TablesView tables, LeaderView leader, Query.ShowUsage q) {
-        try {
-            return usage(tables, leader, q);
-        } catch (Refusal refusal) {
-            return refusal.answer();
-        }
-    }
-
     /** Answers with the figures of single volumes and their snapshots. */
     public static Answer answer(TablesView tables, LeaderView leader, Query.ShowVolumeUsage q) {
         if (q.volumes().size() > Query.ShowVolumeUsage.MAX_VOLUMES) {
-            return new Answer.Rejected(
-                    ErrorCode.INVALID,
+            throw Refusal.invalid(
                     "name at most %s volumes at once".formatted(Query.ShowVolumeUsage.MAX_VOLUMES));
         }
         SpaceAccounts accounts = SpaceAccounts.of(tables, leader.reports());
@@ -107,7 +96,8 @@ public final class UsageLists {
                         .toList());
     }
 
-    private static Answer usage(TablesView tables, LeaderView leader, Query.ShowUsage q) {
+    /** Answers with the totals and a page of volumes. */
+    public static Answer answer(TablesView tables, LeaderView leader, Query.ShowUsage q) {
         if (q.limit() < 0 || q.limit() > Query.ShowUsage.MAX_VOLUMES) {
             throw Refusal.invalid(
                     "a page has 0 to %s volumes, not %s"

@@ -72,7 +72,7 @@ public final class LastPathRule {
                         .toList();
         refuse(ErrorCode.IN_USE, "be removed", describe("had", hosts));
         if (states.known().lost().containsValue(server.id())) {
-            refuse(ErrorCode.UNAVAILABLE, "be removed", unknownOn(awaitedOthers()));
+            refuse(ErrorCode.UNAVAILABLE, "be removed", PathStates.unknownOn(awaitedOthers()));
         }
     }
 
@@ -164,15 +164,7 @@ public final class LastPathRule {
     }
 
     private Optional<String> pending() {
-        return unknownOn(undecidedBy());
-    }
-
-    private static Optional<String> unknownOn(Collection<ServerId> awaited) {
-        return awaited.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "the metadata leader does not know the NVMe paths on %s yet: try again in a moment"
-                                .formatted(Placement.names(Set.copyOf(awaited))));
+        return PathStates.unknownOn(undecidedBy());
     }
 
     /** Whether the server may have hosts, and its report is due. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.HostPaths;
@@ -76,6 +77,20 @@ public final class PathStates {
     /** Returns the live servers that listen for NVMe, and whose connections are unknown. */
     public Set<ServerId> unreported() {
         return unreported;
+    }
+
+    /** Refuses a command while the connections of a live server are unknown. */
+    public void requireReports() {
+        Refusal.throwIfPresent(ErrorCode.UNAVAILABLE, unknownOn(unreported));
+    }
+
+    /** Returns the reason to wait for the reports of these servers, if there are any. */
+    static Optional<String> unknownOn(Collection<ServerId> awaited) {
+        return awaited.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "the metadata leader does not know the NVMe paths on %s yet: try again in a moment"
+                                .formatted(Placement.names(new TreeSet<>(awaited))));
     }
 
     /** Returns a server's connections; empty if it is down or they are unknown. */

@@ -148,10 +148,7 @@ public final class Placement {
 
     /** Refuses a volume if too few servers or zones can take the mirrors of an extent. */
     public void checkServers(String volume, VolumePolicy policy) {
-        shortage(volume, policy)
-                .ifPresent(reason -> {
-                    throw new Refusal(ErrorCode.UNPLACEABLE, reason);
-                });
+        Refusal.throwIfPresent(ErrorCode.UNPLACEABLE, shortage(volume, policy));
     }
 
     /**

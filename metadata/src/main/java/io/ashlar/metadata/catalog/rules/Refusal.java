@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
+import java.util.Optional;
 
 /**
  * The exception that rejects a command during its validation. The catalog catches it, and sends the
@@ -25,9 +26,16 @@ public final class Refusal extends RuntimeException {
         return new Answer.Rejected(code, reason);
     }
 
-    /** Creates a refusal with this answer. */
-    public Refusal(Answer.Rejected answer) {
-        this(answer.code(), answer.message());
+    /** Throws a refusal with this answer, if there is one. */
+    public static void throwIfPresent(Optional<Answer.Rejected> answer) {
+        answer.ifPresent(why -> throwIfPresent(why.code(), Optional.of(why.message())));
+    }
+
+    /** Throws a refusal for this reason, if there is one. */
+    public static void throwIfPresent(ErrorCode code, Optional<String> reason) {
+        if (reason.isPresent()) {
+            throw new Refusal(code, reason.get());
+        }
     }
 
     public static Refusal invalid(String reason) {

@@ -325,4 +325,13 @@ public final class ReplicationRule {
                                                 row.failure()))
                         .toList());
     }
+
+    /** Finds a group, or refuses the request. */
+    public static ReplicationRow existing(TablesView tables, String name) {
+        return tables.table(Schema.REPLICATIONS).get(name).orElseThrow(() -> notFound(name));
+    }
+
+    public static Refusal notFound(String name) {
+        return Refusal.notFound("there is no replication group '" + name + "'");
+    }
 }

@@ -63,10 +63,7 @@ public final class StorageQuotaRule {
      * on sizes that have not been reported yet.
      */
     public static void check(TablesView tables, LeaderView leader, TokenRow token, Event change) {
-        refusal(tables, leader.reports(), token, change, Optional.empty())
-                .ifPresent(why -> {
-                    throw new Refusal(why);
-                });
+        Refusal.throwIfPresent(refusal(tables, leader.reports(), token, change, Optional.empty()));
     }
 
     /**
@@ -103,10 +100,9 @@ public final class StorageQuotaRule {
      */
     public static void checkSchedule(
             TablesView tables, LeaderView leader, ScheduleRow schedule, Event.ScheduleFired fired) {
-        scheduleRefusal(tables, leader.reports(), schedule, fired, UnaryOperator.identity())
-                .ifPresent(why -> {
-                    throw new Refusal(why);
-                });
+        Refusal.throwIfPresent(
+                scheduleRefusal(
+                        tables, leader.reports(), schedule, fired, UnaryOperator.identity()));
     }
 
     private static Optional<Answer.Rejected> scheduleRefusal(

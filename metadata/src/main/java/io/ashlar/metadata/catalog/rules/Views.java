@@ -6,6 +6,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
@@ -34,6 +35,11 @@ public final class Views {
 
     public static Optional<VolumeView> volume(TablesView tables, VolumeId id) {
         return tables.volumes().get(id).map(row -> of(tables, row, snapshots(tables, id)));
+    }
+
+    /** Returns the answer that shows a volume, which must exist. */
+    public static Answer.Volume answer(TablesView tables, VolumeId id) {
+        return new Answer.Volume(volume(tables, id).orElseThrow());
     }
 
     /** Returns the view of a volume that was just created, without a scan for its snapshots. */
@@ -78,6 +84,13 @@ public final class Views {
                 .flatMap(origin -> tables.snapshots().get(origin.key()))
                 .map(SnapshotRow::cuts)
                 .orElse(List.of());
+    }
+
+    /** Finds a server, or refuses the request. */
+    public static ServerRow server(TablesView tables, ServerId id) {
+        return tables.servers()
+                .get(id)
+                .orElseThrow(() -> Refusal.notFound("no server '" + id + "'"));
     }
 
     /** Finds the volume that has this name, and refuses a deleted one. */
