@@ -1,6 +1,5 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -607,12 +606,7 @@ public final class Chronicle {
     /** Sorts by the id as text, so that the order is the same on every metadata peer. */
     private Map<String, DeviceRow> devicesOf(ServerId server) {
         Map<String, DeviceRow> devices = new TreeMap<>();
-        tables.devices()
-                .scan((DeviceId id, DeviceRow row) -> {
-                    if (row.server().equals(server)) {
-                        devices.put(id.toString(), row);
-                    }
-                });
+        Views.devicesOf(tables, server).forEach(row -> devices.put(row.id().toString(), row));
         return devices;
     }
 

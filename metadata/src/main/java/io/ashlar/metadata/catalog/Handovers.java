@@ -11,7 +11,6 @@ import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.CoordinatorChoice;
-import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.ServerReport;
@@ -22,7 +21,6 @@ import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,13 +92,11 @@ public final class Handovers {
     /** Chooses among the other servers that can take the volume. */
     private static Optional<ServerId> target(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId from) {
-        Set<ServerId> mirrors = new HashSet<>();
-        for (var id : volume.extents()) {
-            ExtentRow extent = tables.extents().require(id);
-            for (var mirror : extent.inSync()) {
-                mirrors.add(Views.serverOf(tables, mirror));
-            }
-        }
+        Set<ServerId> mirrors =
+                Views.extents(tables, volume)
+                        .flatMap(extent -> extent.inSync().stream())
+                        .map(mirror -> Views.serverOf(tables, mirror))
+                        .collect(Collectors.toSet());
         List<ServerRow> able =
                 candidates(tables, leader, from)
                         .filter(row -> KeyHolders.canServe(leader.reports(), volume, row.id()))
@@ -113,12 +109,10 @@ public final class Handovers {
     private static Stream<ServerRow> candidates(
             TablesView tables, LeaderView leader, ServerId from) {
         List<ServerId> unreached =
-                leader.reports().getOrDefault(from, ServerReport.NONE).unreached().stream()
+                leader.report(from).unreached().stream()
                         .filter(other ->
-                                tables.servers()
-                                        .get(other.server())
-                                        .filter(row -> row.nonce() == other.nonce())
-                                        .isPresent())
+                                LeaseRule.current(
+                                        tables, new Holder(other.server(), other.nonce())))
                         .map(ServerReport.Unreached::server)
                         .toList();
         return tables.servers().rows().stream()

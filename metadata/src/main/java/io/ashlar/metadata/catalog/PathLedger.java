@@ -2,12 +2,12 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.catalog.rules.PathStates;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.HostSubsystem;
 import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.NvmeConnection;
-import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ final class PathLedger {
         List<Source> ended = new ArrayList<>(replaced.values());
         replaced.clear();
         for (Source source : List.copyOf(sources.values())) {
-            if (!isLive(tables, source)) {
+            if (!LeaseRule.isLive(tables, source.process)) {
                 ended.add(source);
                 sources.remove(source.process.server());
             } else if (source.heardAt.isEmpty()) {
@@ -141,14 +141,6 @@ final class PathLedger {
             searchedAt = OptionalLong.of(now);
             search(tables, now);
         }
-    }
-
-    private static boolean isLive(TablesView tables, Source source) {
-        return tables.servers()
-                .get(source.process.server())
-                .filter(row ->
-                        row.state() == ServerState.ALIVE && row.nonce() == source.process.nonce())
-                .isPresent();
     }
 
     private void updateLosses(TablesView tables, List<Source> ended, boolean readTables) {
@@ -205,7 +197,7 @@ final class PathLedger {
         sources.forEach((server, source) -> {
             if (source.complete
                     && polledAt - source.heardAt.orElse(polledAt) < REPORT_TIMEOUT.toNanos()
-                    && isLive(tables, source)) {
+                    && LeaseRule.isLive(tables, source.process)) {
                 connections.put(server, source.connections);
             }
         });

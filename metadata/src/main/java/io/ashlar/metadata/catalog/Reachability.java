@@ -5,6 +5,9 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.health.ImpairmentDetector;
+import io.ashlar.metadata.catalog.rules.LeaseRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Impairments;
 import io.ashlar.metadata.model.KnownPaths;
 import io.ashlar.metadata.model.KnownSizes;
@@ -139,12 +142,7 @@ public final class Reachability {
         return new ServerReport(
                 report.version(),
                 report.unreached().stream()
-                        .filter(u ->
-                                tables.servers()
-                                        .get(u.server())
-                                        .filter(row -> row.state() == ServerState.ALIVE)
-                                        .filter(row -> row.nonce() == u.nonce())
-                                        .isPresent())
+                        .filter(u -> LeaseRule.isLive(tables, new Holder(u.server(), u.nonce())))
                         .toList(),
                 report.devices(),
                 report.reconnected(),
@@ -173,10 +171,7 @@ public final class Reachability {
         if (apart.isEmpty()) {
             return Set.of();
         }
-        Set<ServerId> together = new HashSet<>();
-        tables.servers().rows().stream()
-                .filter(row -> row.state() == ServerState.ALIVE)
-                .forEach(row -> together.add(row.id()));
+        Set<ServerId> together = new HashSet<>(Views.liveServers(tables));
         Set<ServerId> cutOff = new TreeSet<>();
         ToLongFunction<ServerId> disconnected =
                 s -> apart.getOrDefault(s, Set.of()).stream().filter(together::contains).count();

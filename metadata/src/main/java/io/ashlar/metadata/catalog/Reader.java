@@ -58,7 +58,6 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.TableRow;
-import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
@@ -245,9 +244,7 @@ public final class Reader {
         return new Answer.Servers(
                 tables.servers().rows(),
                 devices,
-                devices.stream()
-                        .map(device -> tables.usage().get(device.id()).orElse(Usage.NONE))
-                        .toList(),
+                devices.stream().map(device -> Views.usage(tables, device.id())).toList(),
                 details ? group.observed().reports() : Map.of(),
                 details ? problems(tables, group.observed()) : List.of());
     }

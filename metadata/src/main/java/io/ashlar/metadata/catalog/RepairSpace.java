@@ -87,8 +87,7 @@ final class RepairSpace {
             this.tables = tables;
             this.leader = leader;
             this.now = now;
-            leader.reports().values().stream()
-                    .flatMap(report -> report.load().demand().refused().stream())
+            leader.refusedCopies()
                     .filter(SpaceDemand.RefusedCopy::first)
                     .flatMap(copy -> tables.locations().get(copy.mirror()).stream())
                     .forEach(at -> {

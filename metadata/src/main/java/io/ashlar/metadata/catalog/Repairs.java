@@ -8,6 +8,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -209,7 +210,7 @@ public final class Repairs {
         for (DeviceRow device : tables.devices().rows()) {
             boolean lost = outages.failed(device.id(), device.draining() ? 0 : grace, now);
             if ((lost || servers.contains(device.server()))
-                    && tables.usage().get(device.id()).filter(u -> u.mirrors() > 0).isPresent()) {
+                    && Views.holdsMirrors(tables, device.id())) {
                 leaving.add(device.id());
             }
         }

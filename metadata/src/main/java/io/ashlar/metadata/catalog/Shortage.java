@@ -5,7 +5,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.DrillRule;
-import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
@@ -48,11 +48,7 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
         // sync.
         Map<VolumeExtent, Integer> gone = new HashMap<>();
         for (DeviceId device : missing) {
-            tables.placed()
-                    .scan(
-                            DeviceMirror.first(device),
-                            DeviceMirror.last(device),
-                            (_, at) -> gone.merge(at, 1, Integer::sum));
+            Views.scanMirrors(tables, device, (_, at) -> gone.merge(at, 1, Integer::sum));
         }
         gone.forEach((at, mirrors) -> {
             if (!unsettled.contains(at.extent())) {

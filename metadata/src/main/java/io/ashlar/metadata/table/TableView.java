@@ -35,6 +35,20 @@ public interface TableView<K, V> {
      */
     List<Map.Entry<K, V>> page(K first, K last, int most);
 
+    /** The rows with keys from {@code first} to {@code last}, inclusive, in order. */
+    default List<V> rows(K first, K last) {
+        List<V> rows = new ArrayList<>();
+        scan(first, last, (_, row) -> rows.add(row));
+        return rows;
+    }
+
+    /** The keys from {@code first} to {@code last}, inclusive, in order. */
+    default List<K> keys(K first, K last) {
+        List<K> keys = new ArrayList<>();
+        scan(first, last, (key, _) -> keys.add(key));
+        return keys;
+    }
+
     /** All rows in the order of their keys. */
     default List<V> rows() {
         List<V> rows = new ArrayList<>();

@@ -18,6 +18,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceMirror;
@@ -151,10 +152,13 @@ class PlacementTest extends CatalogFixture {
                         (_, at) -> extents.add(row(at.extent())));
         assertEquals(96, extents.size());
         for (int i = 0; i < extents.size(); i += 8) {
-            Placement placement = Placement.over(tables, Set.of(), reports);
+            Placement placement =
+                    Placement.over(tables, LeaderView.of(reports, Set.of(), Map.of(), 0));
             for (ExtentRow row : extents.subList(i, i + 8)) {
                 DeviceRow target =
-                        placement.placeBeside(PLAIN, row.mirrors(), EXTENT).orElseThrow();
+                        placement
+                                .placeBeside(PLAIN, row.mirrors(), EXTENT, _ -> true)
+                                .orElseThrow();
                 done(
                         new Command.PlanMirrors(
                                 row.id(),
@@ -226,7 +230,7 @@ class PlacementTest extends CatalogFixture {
     void aReplacementSharesAZoneOnlyWithoutStrictZones() {
         add(1, "a", TIB, 0);
         add(2, "a", TIB, 0);
-        Placement placement = Placement.over(tables, Set.of(), reports);
+        Placement placement = Placement.over(tables, LeaderView.of(reports, Set.of(), Map.of(), 0));
         Set<ServerId> taken = Set.of(server(1));
         assertFalse(
                 placement
@@ -252,7 +256,8 @@ class PlacementTest extends CatalogFixture {
                                     DeviceState.ONLINE,
                                     DeviceGeneration.NONE));
         }
-        Placement placement = Placement.over(tables, Set.of(), Map.of());
+        Placement placement =
+                Placement.over(tables, LeaderView.of(Map.of(), Set.of(), Map.of(), 0));
         placement.place("db", PLAIN, EXTENT);
         long sorting = placement.comparisons();
         for (int i = 0; i < 100; i++) {

@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.IdleRule;
+import io.ashlar.metadata.catalog.rules.LeaseRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.Holder;
@@ -16,10 +17,7 @@ final class IdleChanges {
 
     static Outcome recorded(Tables tables, Event.IdleExtentsRecorded e) {
         Holder process = e.process();
-        if (tables.servers()
-                .get(process.server())
-                .filter(row -> row.nonce() == process.nonce())
-                .isEmpty()) {
+        if (!LeaseRule.current(tables, process)) {
             return new Outcome.Stale("the process of server " + process.server() + " changed");
         }
         tables.table(Schema.IDLE_REPORTERS).put(process.server(), process.nonce());

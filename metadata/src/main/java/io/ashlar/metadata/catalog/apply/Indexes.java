@@ -211,7 +211,7 @@ public final class Indexes {
     }
 
     private static int counted(Optional<VolumeRow> volume) {
-        return ofUser(volume).filter(row -> row.live()).isPresent() ? 1 : 0;
+        return ofUser(volume).filter(VolumeRow::live).isPresent() ? 1 : 0;
     }
 
     private static Optional<VolumeRow> ofUser(Optional<VolumeRow> volume) {
@@ -307,13 +307,10 @@ public final class Indexes {
 
     /** Re-indexes the clones of a range of snapshots. */
     private void settleClones(SnapshotKey first, SnapshotKey last) {
-        List<VolumeId> clones = new ArrayList<>();
-        tables.heirs()
-                .scan(
-                        SnapshotHeir.first(first),
-                        SnapshotHeir.last(last),
-                        (_, clone) -> clones.add(clone));
-        clones.forEach(clone -> settleFirst(tables.volumes().require(clone)));
+        for (VolumeId clone :
+                tables.heirs().rows(SnapshotHeir.first(first), SnapshotHeir.last(last))) {
+            settleFirst(tables.volumes().require(clone));
+        }
     }
 
     private static Optional<VolumeId> lackingData(VolumeRow row) {

@@ -49,7 +49,7 @@ final class MirrorChanges {
     /** Places a new mirror of an extent of this size. */
     static void add(Tables tables, LocationRow location, long extentBytes) {
         tables.locations().put(location.mirror(), location);
-        Usage usage = tables.usage().get(location.device()).orElse(Usage.NONE);
+        Usage usage = Views.usage(tables, location.device());
         tables.usage().put(location.device(), usage.plus(extentBytes));
     }
 }

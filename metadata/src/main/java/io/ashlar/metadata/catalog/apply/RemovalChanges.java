@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.apply;
 import static io.ashlar.metadata.catalog.apply.Outcome.Stale;
 
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceRow;
@@ -13,7 +12,6 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,16 +30,11 @@ final class RemovalChanges {
             return new Stale("server " + e.server() + " is back, or mirrors are placed there");
         }
         // Free its leases, because every lease holder must be in the servers table.
-        List<VolumeId> held = new ArrayList<>();
-        tables.held()
-                .scan(
-                        ServerVolume.first(e.server()),
-                        ServerVolume.last(e.server()),
-                        (key, _) -> held.add(key.volume()));
-        for (VolumeId id : held) {
-            VolumeRow volume = tables.volumes().require(id);
+        for (ServerVolume held :
+                tables.held().keys(ServerVolume.first(e.server()), ServerVolume.last(e.server()))) {
+            VolumeRow volume = tables.volumes().require(held.volume());
             Lease free = new Lease(volume.lease().epoch(), Optional.empty());
-            tables.volumes().put(id, volume.withLease(free));
+            tables.volumes().put(volume.id(), volume.withLease(free));
         }
         devices.forEach(device -> forget(tables, device.id()));
         tables.servers().remove(e.server());

@@ -50,7 +50,7 @@ final class ScheduleIndex {
     }
 
     void volume(Optional<VolumeRow> before, Optional<VolumeRow> after) {
-        after.filter(row -> row.live())
+        after.filter(VolumeRow::live)
                 .filter(row -> !row.labels().equals(before.map(VolumeRow::labels).orElse(Map.of())))
                 .ifPresent(row -> SelectorQueue.add(tables, row.id()));
     }

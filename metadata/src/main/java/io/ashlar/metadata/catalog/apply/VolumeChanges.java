@@ -71,7 +71,7 @@ final class VolumeChanges {
             tables.locations().put(location.mirror(), location);
             DeviceId device = location.device();
             ExtentRow extent = tables.extents().require(location.extent());
-            Usage usage = tables.usage().get(device).orElse(Usage.NONE);
+            Usage usage = Views.usage(tables, device);
             tables.usage().put(device, usage.plus(volume.extentSize(extent.index())));
         }
     }
@@ -109,7 +109,7 @@ final class VolumeChanges {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
-                        .filter(v -> v.live())
+                        .filter(VolumeRow::live)
                         .filter(v -> v.publications().changes() == e.next().changes() - 1);
         if (row.isEmpty()) {
             return new Stale("volume " + e.volume() + " is gone, or was published meanwhile");

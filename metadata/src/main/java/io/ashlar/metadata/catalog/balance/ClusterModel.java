@@ -13,6 +13,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.SpaceRule.Work;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -72,7 +73,7 @@ final class ClusterModel {
         this.leader = leader;
         this.availability = new Availability(tables, leader);
         tables.servers().scan(servers::put);
-        Map<DeviceId, DeviceFill> fills = DeviceFill.of(leader.reports());
+        Map<DeviceId, DeviceFill> fills = DeviceFill.of(leader);
         SpaceRule space = SpaceRule.of(tables, leader);
         tables.devices()
                 .scan((id, row) ->
@@ -96,8 +97,7 @@ final class ClusterModel {
     }
 
     private void readUnsettled() {
-        List<Map.Entry<ExtentId, VolumeId>> page =
-                tables.unsettled().page(FIRST_EXTENT, LAST_EXTENT, MAX_UNSETTLED);
+        List<Map.Entry<ExtentId, VolumeId>> page = Views.unsettled(tables, MAX_UNSETTLED);
         repairing = page.size() == MAX_UNSETTLED;
         for (Map.Entry<ExtentId, VolumeId> entry : page) {
             ExtentRow row = extent(entry.getKey());
@@ -149,7 +149,7 @@ final class ClusterModel {
     }
 
     Usage usage(DeviceId device) {
-        return tables.usage().get(device).orElse(Usage.NONE);
+        return Views.usage(tables, device);
     }
 
     ExtentRow extent(ExtentId id) {
@@ -173,7 +173,7 @@ final class ClusterModel {
             return Optional.of("mirrors are unreachable, out of sync, or being replaced");
         }
         for (ServerRow server : servers.values()) {
-            ServerReport report = leader.reports().getOrDefault(server.id(), ServerReport.NONE);
+            ServerReport report = leader.report(server.id());
             if (server.state() == ServerState.ALIVE && !leader.reports().containsKey(server.id())) {
                 return Optional.of("server '%s' has not reported yet".formatted(server.id()));
             }
@@ -274,8 +274,7 @@ final class ClusterModel {
                 server,
                 _ -> {
                     Map<MirrorId, Long> known = new LinkedHashMap<>();
-                    leader.reports()
-                            .getOrDefault(server, ServerReport.NONE)
+                    leader.report(server)
                             .load()
                             .mirrors()
                             .forEach(size -> known.put(size.mirror(), size.allocatedBytes()));

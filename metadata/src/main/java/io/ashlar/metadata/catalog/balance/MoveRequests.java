@@ -8,7 +8,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.catalog.rules.Dependents;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceClass;
@@ -118,7 +118,7 @@ public final class MoveRequests {
                                 "it is the last device of class '%s', which volume '%s' requires: %s"
                                         .formatted(
                                                 name.get(),
-                                                VolumeNames.of(tables, volume),
+                                                Views.reference(tables, volume),
                                                 Dependents.classRemedy(tables, volume)));
                     }
                 });

@@ -4,7 +4,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.rules.DrillRule;
-import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentMembers;
@@ -109,11 +109,7 @@ public final class ClusterHealth {
     }
 
     private void addVolumes(DeviceId device, Set<VolumeId> to) {
-        tables.placed()
-                .scan(
-                        DeviceMirror.first(device),
-                        DeviceMirror.last(device),
-                        (_, at) -> to.add(at.volume()));
+        Views.scanMirrors(tables, device, (_, at) -> to.add(at.volume()));
     }
 
     private Set<VolumeId> candidates() {
@@ -236,8 +232,6 @@ public final class ClusterHealth {
                         clones.add(clone);
                     }
                 });
-        return clones.stream()
-                .map(id -> tables.volumes().require(id))
-                .filter(clone -> clone.live());
+        return clones.stream().map(id -> tables.volumes().require(id)).filter(VolumeRow::live);
     }
 }

@@ -219,8 +219,7 @@ final class Examination {
                 && health.states().availability().canDoWithout(extent, member.mirror())
                 && ExtentMembers.servers(others).size()
                         >= SlowDeviceLimits.requiredCopies(volume.policy())
-                && leader.reports().values().stream()
-                        .allMatch(report -> report.load().probes().isPresent());
+                && leader.loads().allMatch(load -> load.probes().isPresent());
     }
 
     /** Adds the mirrors that the tables alone would show as usable, or as resyncing. */

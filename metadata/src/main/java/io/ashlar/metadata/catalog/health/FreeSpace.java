@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.RewriteRule;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SpaceLimits;
 import io.ashlar.metadata.model.Verdict;
 import io.ashlar.metadata.table.TablesView;
@@ -17,9 +16,7 @@ final class FreeSpace {
 
     /** Subtracts what rewrites have reserved, because other volumes cannot use it. */
     FreeSpace(TablesView tables, LeaderView leader) {
-        for (ServerReport report : leader.reports().values()) {
-            report.devices().forEach(space -> free.put(space.device(), space.freeBytes()));
-        }
+        leader.spaces().forEach((device, space) -> free.put(device, space.freeBytes()));
         RewriteRule.reservations(tables)
                 .forEach((mirror, reservation) ->
                         free.computeIfPresent(

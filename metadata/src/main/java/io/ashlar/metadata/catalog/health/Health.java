@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
 import io.ashlar.metadata.catalog.rules.Refusal;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeCondition;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -47,9 +46,9 @@ public final class Health {
         this.parents = new Parents(tables, states, machines, lost);
         this.keys = new Keys(leader.reports(), machines);
         this.space = new FreeSpace(tables, leader);
-        for (ServerReport report : leader.reports().values()) {
-            report.load().unreadable().forEach(range -> withUnreadableBlock.add(range.volume()));
-        }
+        leader.loads()
+                .flatMap(load -> load.unreadable().stream())
+                .forEach(range -> withUnreadableBlock.add(range.volume()));
     }
 
     /** Returns the condition of a volume. */

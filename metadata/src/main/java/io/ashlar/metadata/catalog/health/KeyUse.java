@@ -5,7 +5,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -45,8 +44,7 @@ record KeyUse(Map<MasterId, Long> volumes) {
 
     private static boolean storesMirrors(TablesView tables, ServerId server) {
         return Views.devicesOf(tables, server)
-                .anyMatch(
-                        device -> tables.usage().get(device.id()).orElse(Usage.NONE).mirrors() > 0);
+                .anyMatch(device -> Views.holdsMirrors(tables, device.id()));
     }
 
     private static Problem describe(ServerId server, MasterId master, long volumes) {

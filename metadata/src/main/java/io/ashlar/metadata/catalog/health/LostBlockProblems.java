@@ -1,7 +1,7 @@
 package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.VolumeFault;
@@ -47,7 +47,7 @@ public final class LostBlockProblems {
                                 health,
                                 clones.stream()
                                         .map(id -> tables.volumes().require(id))
-                                        .filter(clone -> clone.live()),
+                                        .filter(VolumeRow::live),
                                 VolumeFault.Kind.PARENT_DAMAGED),
                         describe(health, volumes.stream(), VolumeFault.Kind.SNAPSHOT_DAMAGED))
                 .flatMap(problems -> problems.limit(ProblemKind.MAX_LISTED))
@@ -60,7 +60,7 @@ public final class LostBlockProblems {
                 health
                         .of(volume)
                         .fault(kind)
-                        .map(fault -> fault.asUnreadable(VolumeNames.of(health.tables(), volume)))
+                        .map(fault -> fault.asUnreadable(Views.reference(health.tables(), volume)))
                         .stream());
     }
 }

@@ -2,7 +2,7 @@ package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.MirrorStates;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentRow;
@@ -96,7 +96,7 @@ final class Parents {
 
     private Dependency examine(SnapshotRow snapshot) {
         String name =
-                VolumeNames.of(tables, tables.volumes().require(snapshot.volume()))
+                Views.reference(tables, tables.volumes().require(snapshot.volume()))
                         + "@"
                         + snapshot.name();
         return snapshot.cuts().stream()

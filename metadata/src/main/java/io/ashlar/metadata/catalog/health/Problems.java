@@ -10,9 +10,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.Advice;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
@@ -119,15 +117,16 @@ public final class Problems {
                 .filter(device -> device.slow() && !availability.missing().contains(device.id()))
                 .map(this::slow)
                 .forEach(problems::add);
-        leader.reports().values().stream()
-                .flatMap(report -> report.load().unreadable().stream())
+        leader.loads()
+                .flatMap(load -> load.unreadable().stream())
                 .flatMap(range ->
                         tables
                                 .volumes()
                                 .get(range.volume())
                                 .map(volume ->
                                         range.problem(
-                                                VolumeNames.of(tables, volume), volume.hasSource()))
+                                                Views.reference(tables, volume),
+                                                volume.hasSource()))
                                 .stream())
                 .sorted(Comparator.comparing(Problem::subject))
                 .limit(ProblemKind.MAX_LISTED)
@@ -161,9 +160,7 @@ public final class Problems {
                             "the mapping tables were rebuilt without their schedules, so no snapshots or backups are made: create the schedules, selectors, replication groups and notification receivers again, then run 'ashlar settings --balancer on'"));
         }
         problems.addAll(new HostHealth(tables, leader).problems());
-        leader.reports().values().stream()
-                .findAny()
-                .ifPresent(report -> problems.addAll(report.load().kubernetes()));
+        leader.loads().findAny().ifPresent(load -> problems.addAll(load.kubernetes()));
         problems.removeIf(problem -> DrillVolume.isName(problem.subject()));
         return problems;
     }
@@ -201,12 +198,7 @@ public final class Problems {
                 new CopyTargets(
                         Placement.over(tables, leader).exclude(device.id()),
                         SpaceRule.of(tables, leader));
-        for (var placed :
-                tables.placed()
-                        .page(
-                                DeviceMirror.first(device.id()),
-                                DeviceMirror.last(device.id()),
-                                MAX_CHECKED_MIRRORS)) {
+        for (var placed : Views.firstMirrors(tables, device.id(), MAX_CHECKED_MIRRORS)) {
             ExtentRow extent = tables.extents().require(placed.getValue().extent());
             VolumeRow volume = tables.volumes().require(extent.volume());
             List<MirrorId> others =
@@ -316,13 +308,13 @@ public final class Problems {
                     few
                             ? "volume '%s' needs %s servers, and without this one %s can hold mirrors (%s)"
                                     .formatted(
-                                            VolumeNames.of(tables, volume),
+                                            Views.reference(tables, volume),
                                             wanted,
                                             usable.size(),
                                             Placement.names(usable))
                             : "no device of another server has room for the mirrors of volume '%s'%s%s"
                                     .formatted(
-                                            VolumeNames.of(tables, volume),
+                                            Views.reference(tables, volume),
                                             volume.policy().strictZones()
                                                     ? " in a separate zone"
                                                     : "",
@@ -342,15 +334,9 @@ public final class Problems {
     /** Returns the first mirrors on a server, up to the limit. */
     private List<VolumeExtent> placed(ServerId server) {
         List<VolumeExtent> placed = new ArrayList<>();
-        for (DeviceRow device : tables.devices().rows()) {
-            if (device.server().equals(server)) {
-                tables.placed()
-                        .page(
-                                DeviceMirror.first(device.id()),
-                                DeviceMirror.last(device.id()),
-                                MAX_CHECKED_MIRRORS - placed.size())
-                        .forEach(row -> placed.add(row.getValue()));
-            }
+        for (DeviceRow device : Views.devicesOf(tables, server).toList()) {
+            Views.firstMirrors(tables, device.id(), MAX_CHECKED_MIRRORS - placed.size())
+                    .forEach(row -> placed.add(row.getValue()));
         }
         return placed;
     }
@@ -358,10 +344,8 @@ public final class Problems {
     /** Returns the mirrors of the extent whose servers are not draining. */
     private List<MirrorId> staying(ExtentRow extent) {
         return extent.mirrors().stream()
-                .filter(mirror -> {
-                    ServerId server = Views.serverOf(tables, mirror);
-                    return !tables.servers().require(server).draining();
-                })
+                .filter(mirror ->
+                        !tables.servers().require(Views.serverOf(tables, mirror)).draining())
                 .toList();
     }
 

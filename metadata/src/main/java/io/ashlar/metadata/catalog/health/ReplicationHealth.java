@@ -2,7 +2,7 @@ package io.ashlar.metadata.catalog.health;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
-import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.VolumeFault;
 import io.ashlar.metadata.model.replication.GroupHealth;
 import io.ashlar.metadata.model.replication.GroupRole;
@@ -24,10 +24,7 @@ public final class ReplicationHealth {
         this.health = health;
         this.tables = health.tables();
         this.unreported =
-                tables.servers().rows().stream()
-                        .anyMatch(server ->
-                                server.state() == ServerState.ALIVE
-                                        && !health.leader().reports().containsKey(server.id()));
+                !health.leader().reports().keySet().containsAll(Views.liveServers(tables));
     }
 
     /** Returns the fault of a volume whose group refuses clients. */

@@ -5,7 +5,6 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,8 +63,7 @@ final class ServerProblems {
 
     private static boolean hasFullFileSystem(Health health, DeviceRow device) {
         return health.leader()
-                .reports()
-                .getOrDefault(device.server(), ServerReport.NONE)
+                .report(device.server())
                 .load()
                 .demand()
                 .fileSystemFull()

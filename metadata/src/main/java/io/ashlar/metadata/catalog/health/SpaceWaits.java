@@ -11,8 +11,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -62,8 +60,7 @@ public final class SpaceWaits {
         leader.reports().values().forEach(waits::addResyncs);
         List<ExtentRow> lacking = waits.lackingMirrors();
         if (!lacking.isEmpty()
-                || leader.reports().values().stream()
-                        .anyMatch(report -> !report.load().demand().flattens().isEmpty())) {
+                || leader.loads().anyMatch(load -> !load.demand().flattens().isEmpty())) {
             SpaceRule space = SpaceRule.of(tables, leader);
             waits.addRepairs(lacking, space);
             space.waitingFlattens().forEach((volume, why) -> waits.add(volume, "flatten", why));
@@ -117,8 +114,7 @@ public final class SpaceWaits {
         Views.unsettled(tables, MAX_CHECKED_EXTENTS).forEach(entry -> extents.add(entry.getKey()));
         int each = Math.max(2, MAX_CHECKED_EXTENTS / Math.max(1, availability.missing().size()));
         for (DeviceId device : availability.missing()) {
-            tables.placed()
-                    .page(DeviceMirror.first(device), DeviceMirror.last(device), each)
+            Views.firstMirrors(tables, device, each)
                     .forEach(entry -> extents.add(entry.getValue().extent()));
         }
         List<ExtentRow> lacking = new ArrayList<>();
@@ -140,8 +136,7 @@ public final class SpaceWaits {
     }
 
     private boolean inMaintenance(MirrorId mirror) {
-        LocationRow at = tables.locations().require(mirror);
-        return tables.servers().require(at.server()).inMaintenance();
+        return tables.servers().require(Views.serverOf(tables, mirror)).inMaintenance();
     }
 
     private VolumeRow volume(ExtentRow row) {
@@ -161,7 +156,7 @@ public final class SpaceWaits {
     }
 
     private void add(VolumeId volume, String work, String reason) {
-        String name = VolumeNames.of(tables, tables.volumes().require(volume));
+        String name = Views.reference(tables, tables.volumes().require(volume));
         found.putIfAbsent(
                 volume,
                 ProblemKind.WAITS_FOR_SPACE.of(

@@ -10,7 +10,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceClass;
 import io.ashlar.metadata.model.DeviceMirror;
@@ -21,7 +20,6 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ProblemKind;
 import io.ashlar.metadata.model.Remedy.Action;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
-import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -73,11 +71,7 @@ final class SpareCapacity {
     }
 
     static List<Problem> find(TablesView tables, LeaderView leader) {
-        Map<DeviceId, DeviceSpace> reported = new HashMap<>();
-        leader.reports()
-                .values()
-                .forEach(
-                        report -> report.devices().forEach(one -> reported.put(one.device(), one)));
+        Map<DeviceId, DeviceSpace> reported = leader.spaces();
         if (reported.isEmpty()) {
             return List.of();
         }
@@ -133,20 +127,20 @@ final class SpareCapacity {
     private boolean fitsAnywhere(Map<DeviceRow, DeviceSpace> own, Set<DeviceRow> devices) {
         long used = own.values().stream().mapToLong(DeviceSpace::usedBytes).sum();
         long allocated =
-                own.keySet().stream().mapToLong(device -> usage(device.id()).bytes()).sum();
+                own.keySet().stream()
+                        .mapToLong(device -> Views.usage(tables, device.id()).bytes())
+                        .sum();
         return devices.stream()
                 .filter(device -> !own.containsKey(device))
                 .allMatch(device ->
                         used <= space.available(device.id(), ALL)
-                                && Placement.fits(device, usage(device.id()).bytes() + allocated));
-    }
-
-    private Usage usage(DeviceId device) {
-        return tables.usage().get(device).orElse(Usage.NONE);
+                                && Placement.fits(
+                                        device,
+                                        Views.usage(tables, device.id()).bytes() + allocated));
     }
 
     private void rebuild(DeviceId device, long usedBytes, int maxMirrors) {
-        boolean complete = usage(device).mirrors() <= maxMirrors;
+        boolean complete = Views.usage(tables, device).mirrors() <= maxMirrors;
         List<ExtentRow> rows = sample(device, complete ? 1 : RANGES, maxMirrors);
         long sampledBytes = rows.stream().mapToLong(space::copyBytes).sum();
         double weight = complete ? 1 : Math.max(1, (double) usedBytes / Math.max(1, sampledBytes));
@@ -211,7 +205,7 @@ final class SpareCapacity {
                     Optional.of(
                             "one of volume '%s': add a device%s %s"
                                     .formatted(
-                                            VolumeNames.of(tables, volume),
+                                            Views.reference(tables, volume),
                                             volume.policy()
                                                     .deviceClass()
                                                     .map(name -> " of class '" + name + "'")

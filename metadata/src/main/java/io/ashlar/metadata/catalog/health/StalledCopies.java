@@ -6,7 +6,6 @@ import io.ashlar.metadata.catalog.rules.Availability;
 import io.ashlar.metadata.catalog.rules.FlattenRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -31,8 +30,8 @@ final class StalledCopies {
 
     /** Returns the problems, sorted by volume name. It omits copies that have ended since. */
     static List<Problem> find(TablesView tables, LeaderView leader) {
-        return leader.reports().values().stream()
-                .flatMap(report -> report.load().stalled().stream())
+        return leader.loads()
+                .flatMap(load -> load.stalled().stream())
                 .flatMap(copy ->
                         tables
                                 .volumes()
@@ -45,7 +44,7 @@ final class StalledCopies {
 
     private static Optional<Problem> describe(
             TablesView tables, VolumeRow volume, StalledCopy copy) {
-        String name = VolumeNames.of(tables, volume);
+        String name = Views.reference(tables, volume);
         Optional<Advice> message =
                 copy.target().isPresent()
                         ? tables.locations()

@@ -3,7 +3,7 @@ package io.ashlar.metadata.catalog.health;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.catalog.rules.Placement;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.Advice;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -32,7 +32,7 @@ final class VolumeProblems {
     }
 
     Optional<Problem> unavailable(VolumeRow volume) {
-        String name = VolumeNames.of(tables, volume);
+        String name = Views.reference(tables, volume);
         return health.of(volume)
                 .outage()
                 .map(fault ->
@@ -86,7 +86,7 @@ final class VolumeProblems {
                                                 health.missingDevices().contains(at.device())
                                                         && !extent.retiring()
                                                                 .contains(at.mirror())));
-        String name = VolumeNames.of(tables, volume);
+        String name = Views.reference(tables, volume);
         return ProblemKind.DEGRADED.of(
                 name,
                 "%s has %s of %s mirrors%s"

@@ -99,8 +99,7 @@ final class ClonePlans {
         // The clone is detached only when all its mirrors are in sync. An out-of-sync mirror lacks
         // the copied data, so it would still need the parent if an override promoted it.
         boolean allInSync =
-                volume.extents().stream()
-                        .map(id -> tables.extents().require(id))
+                Views.extents(tables, volume)
                         .allMatch(extent -> extent.inSync().containsAll(extent.mirrors()));
         if (!allInSync) {
             throw Refusal.conflict(

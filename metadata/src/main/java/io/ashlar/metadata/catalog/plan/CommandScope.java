@@ -122,7 +122,9 @@ record CommandScope(Role role, List<String> names, String text) {
                             .and(
                                     tables,
                                     VolumeSchedules.samePurpose(
-                                                    tables, ids(tables, c.volumes()), c.settings())
+                                                    tables,
+                                                    Views.ids(tables, c.volumes()),
+                                                    c.settings())
                                             .stream()
                                             .map(Schedule::volumes));
             case Command.RemoveSchedule c ->
@@ -320,10 +322,6 @@ record CommandScope(Role role, List<String> names, String text) {
                 .distinct()
                 .filter(volume -> !DeletionRule.hidesSnapshots(tables, volume))
                 .toList();
-    }
-
-    private static List<VolumeId> ids(TablesView tables, List<String> names) {
-        return names.stream().flatMap(name -> tables.names().get(name).stream()).toList();
     }
 
     /** The prefix must cover the group's name and all its volumes. */

@@ -15,6 +15,7 @@ import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.RequestResults;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.TokenRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.OperationAttempt;
 import io.ashlar.metadata.model.Receipt;
@@ -119,10 +120,7 @@ final class DelegationPlans {
         List<VolumeId> volumes =
                 token.prefix().isEmpty()
                         ? List.of()
-                        : scope.names().stream()
-                                .flatMap(name -> tables.names().get(name).stream())
-                                .distinct()
-                                .toList();
+                        : Views.ids(tables, scope.names()).stream().distinct().toList();
         return new Proposed(
                 new Event.Delegated(
                         token.id(),

@@ -10,10 +10,9 @@ import io.ashlar.metadata.catalog.rules.Eligibility;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.catalog.rules.Refusal;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.DeviceClass;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -45,12 +44,7 @@ final class DeviceClassPlans {
     /** Refuses the new class if a mirror that needs the current one has nowhere to go. */
     private static void checkMirrorsCanLeave(TablesView tables, Placement others, DeviceRow next) {
         Map<VolumeId, VolumeRow> volumes = new HashMap<>();
-        for (var placed :
-                tables.placed()
-                        .page(
-                                DeviceMirror.first(next.id()),
-                                DeviceMirror.last(next.id()),
-                                Integer.MAX_VALUE)) {
+        for (var placed : Views.firstMirrors(tables, next.id(), Integer.MAX_VALUE)) {
             VolumeRow volume =
                     volumes.computeIfAbsent(
                             placed.getValue().volume(), id -> tables.volumes().require(id));
@@ -63,7 +57,8 @@ final class DeviceClassPlans {
                     new ArrayList<>(Eligibility.compliant(tables, policy, extent.mirrors()));
             if (staying.remove(placed.getKey().mirror())
                     && staying.size() < policy.mirrors()
-                    && others.placeBeside(policy, staying, volume.extentSize(extent.index()))
+                    && others.placeBeside(
+                                    policy, staying, volume.extentSize(extent.index()), _ -> true)
                             .isEmpty()) {
                 throw new Refusal(
                         ErrorCode.UNPLACEABLE,
@@ -71,7 +66,7 @@ final class DeviceClassPlans {
                                 .formatted(
                                         next.path(),
                                         next.server(),
-                                        VolumeNames.of(tables, volume),
+                                        Views.reference(tables, volume),
                                         policy.deviceClass().orElseThrow(),
                                         Dependents.classRemedy(tables, volume)));
             }

@@ -60,7 +60,7 @@ final class GrowthPlans {
         for (MirrorId mirror : extent.mirrors()) {
             LocationRow at = tables.locations().require(mirror);
             DeviceRow device = tables.devices().require(at.device());
-            Usage usage = tables.usage().get(device.id()).orElse(Usage.NONE);
+            Usage usage = Views.usage(tables, device.id());
             if (more > 0 && !Placement.fits(device, usage.bytes() + more)) {
                 throw new Refusal(
                         ErrorCode.NO_SPACE,

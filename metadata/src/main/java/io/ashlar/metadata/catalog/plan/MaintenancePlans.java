@@ -104,7 +104,7 @@ final class MaintenancePlans {
         if (!view.extents().stream().allMatch(extent -> isInSyncElsewhere(tables, extent))) {
             return;
         }
-        ServerReport own = leader.reports().getOrDefault(server, ServerReport.NONE);
+        ServerReport own = leader.report(server);
         for (ServerRow other : view.servers().values()) {
             ServerReport report = leader.reports().get(other.id());
             if (other.inService()

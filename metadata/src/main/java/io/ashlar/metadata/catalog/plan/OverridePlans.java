@@ -135,7 +135,7 @@ final class OverridePlans {
         if (!Availability.isOnline(tables, chosen)) {
             throw Refusal.unavailable(
                     "mirror %s is not reachable: server '%s' is not alive or its device failed; start it first"
-                            .formatted(chosen, server(tables, chosen)));
+                            .formatted(chosen, Views.serverOf(tables, chosen)));
         }
         List<MirrorId> online =
                 row.current().stream().filter(m -> Availability.isOnline(tables, m)).toList();
@@ -147,16 +147,12 @@ final class OverridePlans {
                             .formatted(
                                     row.id(),
                                     online.getFirst(),
-                                    server(tables, online.getFirst()),
+                                    Views.serverOf(tables, online.getFirst()),
                                     allOnline
                                             ? ""
                                             : "; if the volume still waits for a lost mirror, choose mirror "
                                                     + online.getFirst()));
         }
         return member ? online : List.of(chosen);
-    }
-
-    private static String server(TablesView tables, MirrorId mirror) {
-        return Views.serverOf(tables, mirror).name();
     }
 }

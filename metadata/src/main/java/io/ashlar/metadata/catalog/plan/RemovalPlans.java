@@ -9,9 +9,7 @@ import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
@@ -70,26 +68,25 @@ final class RemovalPlans {
         Set<String> volumes = new TreeSet<>();
         Set<String> only = new TreeSet<>();
         for (DeviceId device : devices) {
-            tables.placed()
-                    .scan(
-                            DeviceMirror.first(device),
-                            DeviceMirror.last(device),
-                            (key, at) -> {
-                                VolumeRow volume = tables.volumes().require(at.volume());
-                                String name =
-                                        volume.deleted()
-                                                ? VolumeNames.of(tables, volume)
-                                                        + " (deleted, but kept until its snapshots are deleted and their clones are flattened or deleted)"
-                                                : VolumeNames.of(tables, volume)
-                                                        + (volume.recoverable()
-                                                                ? " (deleted, but kept until it expires or 'ashlar volume purge' removes it)"
-                                                                : "");
-                                volumes.add(name);
-                                ExtentRow extent = tables.extents().require(at.extent());
-                                if (extent.inSync().equals(List.of(key.mirror()))) {
-                                    only.add(name);
-                                }
-                            });
+            Views.scanMirrors(
+                    tables,
+                    device,
+                    (key, at) -> {
+                        VolumeRow volume = tables.volumes().require(at.volume());
+                        String name =
+                                volume.deleted()
+                                        ? Views.reference(tables, volume)
+                                                + " (deleted, but kept until its snapshots are deleted and their clones are flattened or deleted)"
+                                        : Views.reference(tables, volume)
+                                                + (volume.recoverable()
+                                                        ? " (deleted, but kept until it expires or 'ashlar volume purge' removes it)"
+                                                        : "");
+                        volumes.add(name);
+                        ExtentRow extent = tables.extents().require(at.extent());
+                        if (extent.inSync().equals(List.of(key.mirror()))) {
+                            only.add(name);
+                        }
+                    });
         }
         throw Refusal.inUse(
                 only.isEmpty()

@@ -10,7 +10,6 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
 import io.ashlar.metadata.catalog.rules.SpaceAccounts;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.catalog.space.SpaceUsers;
 import io.ashlar.metadata.model.Remedy.Action;
@@ -149,7 +148,7 @@ public final class LargestUsers {
         }
         users.add(
                 new User(
-                        VolumeNames.of(tables, row),
+                        Views.reference(tables, row),
                         row.live() ? Kind.VOLUME : Kind.DELETED_PARENT,
                         volume.used(),
                         deletion.frees().orElse(0L),

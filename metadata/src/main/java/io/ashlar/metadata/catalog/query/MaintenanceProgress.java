@@ -6,7 +6,6 @@ import io.ashlar.metadata.catalog.rules.LastPathRule;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.MaintenanceRule;
 import io.ashlar.metadata.catalog.rules.Views;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
@@ -27,26 +26,22 @@ public final class MaintenanceProgress {
         MaintenanceRule rule = new MaintenanceRule(tables, leader, server);
         Set<String> resyncing = new TreeSet<>();
         Set<String> failed = new TreeSet<>();
-        for (DeviceRow device : tables.devices().rows()) {
-            if (!device.server().equals(server)) {
-                continue;
-            }
-            tables.placed()
-                    .scan(
-                            DeviceMirror.first(device.id()),
-                            DeviceMirror.last(device.id()),
-                            (key, at) -> {
-                                ExtentRow extent = tables.extents().require(at.extent());
-                                if (extent.retiring().contains(key.mirror())) {
-                                    return;
-                                }
-                                if (device.state() == DeviceState.FAILED) {
-                                    failed.add(Views.name(tables, at.volume()));
-                                } else if (!extent.current().contains(key.mirror())
-                                        && !rule.isKeptOutForSlowness(extent, key.mirror())) {
-                                    resyncing.add(Views.name(tables, at.volume()));
-                                }
-                            });
+        for (DeviceRow device : Views.devicesOf(tables, server).toList()) {
+            Views.scanMirrors(
+                    tables,
+                    device.id(),
+                    (key, at) -> {
+                        ExtentRow extent = tables.extents().require(at.extent());
+                        if (extent.retiring().contains(key.mirror())) {
+                            return;
+                        }
+                        if (device.state() == DeviceState.FAILED) {
+                            failed.add(Views.name(tables, at.volume()));
+                        } else if (!extent.current().contains(key.mirror())
+                                && !rule.isKeptOutForSlowness(extent, key.mirror())) {
+                            resyncing.add(Views.name(tables, at.volume()));
+                        }
+                    });
         }
         return new Answer.MaintenanceStatus(
                 row,

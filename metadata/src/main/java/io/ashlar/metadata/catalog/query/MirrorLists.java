@@ -69,14 +69,9 @@ public final class MirrorLists {
 
     private static Map<MirrorId, VolumeId> placed(TablesView tables, ServerId server) {
         Map<MirrorId, VolumeId> mirrors = new LinkedHashMap<>();
-        for (DeviceRow device : tables.devices().rows()) {
-            if (device.server().equals(server)) {
-                tables.placed()
-                        .scan(
-                                DeviceMirror.first(device.id()),
-                                DeviceMirror.last(device.id()),
-                                (key, at) -> mirrors.put(key.mirror(), at.volume()));
-            }
+        for (DeviceRow device : Views.devicesOf(tables, server).toList()) {
+            Views.scanMirrors(
+                    tables, device.id(), (key, at) -> mirrors.put(key.mirror(), at.volume()));
         }
         return mirrors;
     }
@@ -99,11 +94,8 @@ public final class MirrorLists {
             }
             VolumeId found = next.getFirst().getKey().volume();
             if (sorted.contains(found)) {
-                tables.snapshots()
-                        .scan(
-                                SnapshotKey.first(found),
-                                SnapshotKey.last(found),
-                                (key, _) -> keys.add(key));
+                keys.addAll(
+                        tables.snapshots().keys(SnapshotKey.first(found), SnapshotKey.last(found)));
             }
             volume = sorted.higher(found);
         }

@@ -13,7 +13,6 @@ import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorReservation;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
@@ -50,13 +49,7 @@ public final class ServerSpace {
                     }
                 });
         List<VolumeId> asking =
-                leader
-                        .reports()
-                        .getOrDefault(server, ServerReport.NONE)
-                        .load()
-                        .demand()
-                        .flattens()
-                        .stream()
+                leader.report(server).load().demand().flattens().stream()
                         .map(SpaceDemand.Flatten::volume)
                         .toList();
         Map<VolumeId, Long> granted = new HashMap<>();
@@ -71,13 +64,7 @@ public final class ServerSpace {
     private static List<MirrorId> awaited(TablesView tables, LeaderView leader, ServerId server) {
         Set<DeviceId> missing = new Availability(tables, leader).missing();
         Stream<ExtentId> refused =
-                leader
-                        .reports()
-                        .getOrDefault(server, ServerReport.NONE)
-                        .load()
-                        .demand()
-                        .refused()
-                        .stream()
+                leader.report(server).load().demand().refused().stream()
                         .flatMap(copy -> tables.locations().get(copy.mirror()).stream())
                         .map(LocationRow::extent);
         Stream<ExtentId> unsettled =

@@ -28,12 +28,8 @@ public final class SubsystemLists {
     }
 
     private static List<PublishedSubsystem> list(TablesView tables, String host) {
-        List<HostSubsystem> keys = new ArrayList<>();
-        tables.published()
-                .scan(
-                        HostSubsystem.first(host),
-                        HostSubsystem.last(host),
-                        (key, _) -> keys.add(key));
+        List<HostSubsystem> keys =
+                tables.published().keys(HostSubsystem.first(host), HostSubsystem.last(host));
         if (keys.isEmpty()) {
             return List.of();
         }

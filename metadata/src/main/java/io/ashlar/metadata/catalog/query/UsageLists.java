@@ -9,7 +9,7 @@ import io.ashlar.metadata.catalog.rules.ProjectedDeletion;
 import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
 import io.ashlar.metadata.catalog.rules.SpaceAccounts;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -188,7 +188,7 @@ public final class UsageLists {
         boolean current = !row.deleted();
         return new VolumeUsage(
                 row.id(),
-                VolumeNames.of(tables, row),
+                Views.reference(tables, row),
                 !row.live(),
                 row.sizeBytes(),
                 row.policy().mirrors(),
@@ -224,7 +224,7 @@ public final class UsageLists {
     private static String parent(TablesView tables, VolumeSpace volume) {
         return volume.parent()
                 .map(origin ->
-                        VolumeNames.of(tables, tables.volumes().require(origin.volume()))
+                        Views.reference(tables, tables.volumes().require(origin.volume()))
                                 + "@"
                                 + tables.snapshots().require(origin.key()).name())
                 .orElse("");

@@ -5,6 +5,7 @@ import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
 import io.ashlar.metadata.catalog.rules.SpaceTotal;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.catalog.space.DeviceRoom;
 import io.ashlar.metadata.catalog.space.SpaceUsers;
@@ -16,7 +17,6 @@ import io.ashlar.metadata.model.PrefixUsage;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.TokenRow;
-import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -73,11 +73,7 @@ final class UsageTotals {
 
     /** Returns the totals of those devices that are online, sorted by class. */
     static List<ClassUsage> byClass(TablesView tables, LeaderView leader, List<DeviceRow> devices) {
-        Map<DeviceId, ServerReport.DeviceSpace> spaces = new HashMap<>();
-        leader.reports()
-                .values()
-                .forEach(report ->
-                        report.devices().forEach(space -> spaces.put(space.device(), space)));
+        Map<DeviceId, ServerReport.DeviceSpace> spaces = leader.spaces();
         Map<String, List<DeviceId>> classes = new TreeMap<>();
         devices.stream()
                 .filter(row -> row.state() == DeviceState.ONLINE)
@@ -93,10 +89,7 @@ final class UsageTotals {
                             name,
                             ids.size(),
                             ids.size() - known.size(),
-                            ids.stream()
-                                    .mapToLong(
-                                            id -> tables.usage().get(id).orElse(Usage.NONE).bytes())
-                                    .sum(),
+                            ids.stream().mapToLong(id -> Views.usage(tables, id).bytes()).sum(),
                             known.stream()
                                     .map(space ->
                                             new ClassUsage.Bytes(

@@ -147,17 +147,13 @@ public final class Availability {
      */
     public static boolean isOnline(TablesView tables, MirrorId mirror) {
         LocationRow at = tables.locations().require(mirror);
-        boolean alive =
-                tables.servers()
+        return tables.servers()
                         .get(at.server())
-                        .map(ServerRow::state)
-                        .filter(ServerState.ALIVE::equals)
-                        .isPresent();
-        return alive
+                        .filter(row -> row.state() == ServerState.ALIVE)
+                        .isPresent()
                 && tables.devices()
                         .get(at.device())
-                        .map(DeviceRow::state)
-                        .filter(DeviceState.ONLINE::equals)
+                        .filter(row -> row.state() == DeviceState.ONLINE)
                         .isPresent();
     }
 }

@@ -4,7 +4,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.AttachedClient;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
@@ -25,10 +24,7 @@ public final class ClientLists {
         for (ServerRow server : tables.servers().rows()) {
             if (server.state() == ServerState.ALIVE) {
                 Optional<List<AttachedClient>> reported =
-                        leader.reports()
-                                .getOrDefault(server.id(), ServerReport.NONE)
-                                .load()
-                                .clients();
+                        leader.report(server.id()).load().clients();
                 complete &= reported.isPresent();
                 reported.orElse(List.of()).stream()
                         .filter(client -> wanted.contains(client.volume()))

@@ -145,12 +145,12 @@ public final class DeletionRule {
 
     /** Returns the command that purges a recoverable volume. */
     public static String purgeCommand(TablesView tables, VolumeRow volume) {
-        return "ashlar volume purge " + VolumeNames.of(tables, volume);
+        return "ashlar volume purge " + Views.reference(tables, volume);
     }
 
     /** Returns the message for a request that needs a recoverable volume. */
     static String wasDeleted(TablesView tables, VolumeRow volume) {
         return "volume '%s' was deleted: 'ashlar volume undelete %s' brings it back"
-                .formatted(volume.name(), VolumeNames.of(tables, volume));
+                .formatted(volume.name(), Views.reference(tables, volume));
     }
 }

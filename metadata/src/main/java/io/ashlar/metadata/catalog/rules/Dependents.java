@@ -1,15 +1,14 @@
 package io.ashlar.metadata.catalog.rules;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.SnapshotHeir;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
-import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,29 +27,25 @@ public record Dependents(List<VolumeRow> clones, List<SnapshotRow> snapshots) {
         List<VolumeRow> clones = new ArrayList<>();
         List<SnapshotRow> named = new ArrayList<>();
         Deque<SnapshotRow> open = new ArrayDeque<>(Views.snapshots(tables, volume.id()));
-        Map<SnapshotKey, List<SnapshotRow>> byParent = new HashMap<>();
+        Map<SnapshotKey, List<SnapshotRow>> byParent = Map.of();
         while (!open.isEmpty()) {
             SnapshotRow row = open.remove();
             if (!row.deleted()) {
                 named.add(row);
             }
-            int before = clones.size();
-            tables.table(Schema.CLONES)
-                    .scan(
-                            SnapshotHeir.first(row.key()),
-                            SnapshotHeir.last(row.key()),
-                            (_, id) -> clones.add(tables.volumes().require(id)));
-            if (row.heirs() > clones.size() - before) {
+            List<VolumeId> direct =
+                    tables.heirs()
+                            .rows(SnapshotHeir.first(row.key()), SnapshotHeir.last(row.key()));
+            direct.forEach(id -> clones.add(tables.volumes().require(id)));
+            if (row.heirs() > direct.size()) {
                 // The other references are from snapshots of clones, to which no index leads.
                 if (byParent.isEmpty()) {
-                    tables.snapshots()
-                            .scan((_, other) ->
-                                    other.origin()
-                                            .ifPresent(origin ->
-                                                    byParent.computeIfAbsent(
-                                                                    origin.key(),
-                                                                    _ -> new ArrayList<>())
-                                                            .add(other)));
+                    byParent =
+                            Views.findSnapshots(tables, other -> other.origin().isPresent())
+                                    .stream()
+                                    .collect(
+                                            Collectors.groupingBy(
+                                                    other -> other.origin().orElseThrow().key()));
                 }
                 open.addAll(byParent.getOrDefault(row.key(), List.of()));
             }

@@ -1,8 +1,6 @@
 package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.DeviceId;
-import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.model.ServerReport;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,14 +16,12 @@ public record DeviceFill(long usedBytes, long freeBytes) {
     /** A device with less than 1 % free counts as full, unless this much is still free. */
     private static final long MIN_FREE_BYTES = 256L << 20;
 
-    /** Returns the fill of each device that is in one of the heartbeat reports. */
-    public static Map<DeviceId, DeviceFill> of(Map<ServerId, ServerReport> reports) {
+    /** Returns the fill of each reported device. */
+    public static Map<DeviceId, DeviceFill> of(LeaderView leader) {
         Map<DeviceId, DeviceFill> fills = new HashMap<>();
-        for (ServerReport report : reports.values()) {
-            for (ServerReport.DeviceSpace space : report.devices()) {
-                fills.put(space.device(), new DeviceFill(space.usedBytes(), space.freeBytes()));
-            }
-        }
+        leader.spaces()
+                .forEach((id, space) ->
+                        fills.put(id, new DeviceFill(space.usedBytes(), space.freeBytes())));
         return fills;
     }
 

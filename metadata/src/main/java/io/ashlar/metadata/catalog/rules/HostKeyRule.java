@@ -17,7 +17,6 @@ import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,13 +110,9 @@ public final class HostKeyRule {
 
     /** Returns the names of the volumes that are published to a host, or whose snapshots are. */
     public static List<String> volumes(TablesView tables, String host) {
-        List<String> names = new ArrayList<>();
-        tables.published()
-                .scan(
-                        HostSubsystem.first(host),
-                        HostSubsystem.last(host),
-                        (key, _) -> names.add(Views.name(tables, key.volume())));
-        return names;
+        return tables.published().keys(HostSubsystem.first(host), HostSubsystem.last(host)).stream()
+                .map(key -> Views.name(tables, key.volume()))
+                .toList();
     }
 
     /** Refuses a key whose host has volumes outside its prefix, without naming them. */

@@ -4,6 +4,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
@@ -21,7 +22,7 @@ public final class JobRule {
     }
 
     public static boolean isAlive(TablesView tables, VolumeId volume) {
-        return tables.volumes().get(volume).filter(row -> row.live()).isPresent();
+        return tables.volumes().get(volume).filter(VolumeRow::live).isPresent();
     }
 
     /** Whether no backup of a later snapshot is recorded. */

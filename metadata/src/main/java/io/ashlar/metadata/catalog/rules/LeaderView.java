@@ -5,13 +5,17 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Avoided;
 import io.ashlar.metadata.model.Impairments;
+import io.ashlar.metadata.model.ServerLoad;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The leader's in-memory state, which it uses to validate commands and answer queries. None of it
@@ -72,12 +76,35 @@ public record LeaderView(
                 group, levels, reports, cutOff, inFlight, nowMillis, millis, impairments);
     }
 
+    /** Returns a server's last report, or {@link ServerReport#NONE}. */
+    public ServerReport report(ServerId server) {
+        return reports.getOrDefault(server, ServerReport.NONE);
+    }
+
+    /** Returns the load in each report. */
+    public Stream<ServerLoad> loads() {
+        return reports.values().stream().map(ServerReport::load);
+    }
+
+    /** Returns the copies that their devices have refused for lack of space. */
+    public Stream<SpaceDemand.RefusedCopy> refusedCopies() {
+        return loads().flatMap(load -> load.demand().refused().stream());
+    }
+
+    /** Returns the space of each reported device, in a new map. */
+    public Map<DeviceId, ServerReport.DeviceSpace> spaces() {
+        Map<DeviceId, ServerReport.DeviceSpace> spaces = new HashMap<>();
+        reports.values()
+                .forEach(report ->
+                        report.devices().forEach(space -> spaces.put(space.device(), space)));
+        return spaces;
+    }
+
     /** Returns the servers and devices that coordinators should do without. */
     public Avoided avoided() {
         return new Avoided(
                 impairments.servers().keySet(),
-                reports.values().stream()
-                        .flatMap(report -> report.load().demand().fileSystemFull().stream())
+                loads().flatMap(load -> load.demand().fileSystemFull().stream())
                         .collect(Collectors.toSet()));
     }
 

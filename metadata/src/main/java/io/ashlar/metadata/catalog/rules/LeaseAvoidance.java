@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Impairments;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
@@ -42,8 +41,7 @@ public final class LeaseAvoidance {
         MirrorStates states = new MirrorStates(tables, leader);
         int needed = canForward(leader, server) ? 1 : 2;
         return volume ->
-                volume.extents().stream()
-                        .map(id -> tables.extents().require(id))
+                Views.extents(tables, volume)
                         .allMatch(extent ->
                                 Availability.copies(
                                                 tables,
@@ -69,7 +67,7 @@ public final class LeaseAvoidance {
     }
 
     private static boolean canForward(LeaderView leader, ServerId server) {
-        return leader.reports().getOrDefault(server, ServerReport.NONE).unreached().isEmpty()
+        return leader.report(server).unreached().isEmpty()
                 && Optional.ofNullable(leader.impairments().servers().get(server))
                         .filter(fault -> fault.cause() == Impairments.Cause.LARGE_PACKETS_LOST)
                         .isEmpty();

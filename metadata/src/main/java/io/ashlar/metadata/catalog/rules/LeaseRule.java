@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
@@ -10,8 +9,6 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.ServerVolume;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,13 +19,9 @@ public final class LeaseRule {
 
     /** Returns the reason why the lease is available, or empty if a live process holds it. */
     public static Optional<LeaseBasis> basis(TablesView tables, Lease lease) {
-        for (LeaseBasis basis :
-                new LeaseBasis[] {LeaseBasis.FREE, LeaseBasis.EXPIRED, LeaseBasis.REPLACED}) {
-            if (holds(tables, lease, basis)) {
-                return Optional.of(basis);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(LeaseBasis.FREE, LeaseBasis.EXPIRED, LeaseBasis.REPLACED)
+                .filter(basis -> holds(tables, lease, basis))
+                .findFirst();
     }
 
     /** Whether this reason for a grant holds. The applier repeats this check. */
@@ -57,16 +50,18 @@ public final class LeaseRule {
                 .isPresent();
     }
 
+    /** Whether a process is the current one of its server, and its session has not expired. */
+    public static boolean isLive(TablesView tables, Holder process) {
+        return tables.servers()
+                .get(process.server())
+                .filter(row -> row.state() == ServerState.ALIVE && row.nonce() == process.nonce())
+                .isPresent();
+    }
+
     /** Returns the volumes whose leases a server's current process holds. Reads them lazily. */
     public static Stream<VolumeRow> heldBy(TablesView tables, ServerId server) {
-        List<VolumeId> held = new ArrayList<>();
-        tables.held()
-                .scan(
-                        ServerVolume.first(server),
-                        ServerVolume.last(server),
-                        (key, _) -> held.add(key.volume()));
-        return held.stream()
-                .map(id -> tables.volumes().require(id))
+        return tables.held().keys(ServerVolume.first(server), ServerVolume.last(server)).stream()
+                .map(key -> tables.volumes().require(key.volume()))
                 .filter(volume -> current(tables, volume.lease().holder().orElseThrow()));
     }
 

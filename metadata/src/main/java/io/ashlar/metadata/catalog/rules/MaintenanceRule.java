@@ -5,7 +5,6 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MaintenanceWindow;
@@ -84,11 +83,7 @@ public final class MaintenanceRule {
 
     private List<VolumeExtent> extentsOn(DeviceId device) {
         List<VolumeExtent> extents = new ArrayList<>();
-        tables.placed()
-                .scan(
-                        DeviceMirror.first(device),
-                        DeviceMirror.last(device),
-                        (_, at) -> extents.add(at));
+        Views.scanMirrors(tables, device, (_, at) -> extents.add(at));
         Set<VolumeId> temporary = DrillRule.volumes(tables); // a drill is simply repeated
         extents.removeIf(at -> temporary.contains(at.volume()));
         return extents;
@@ -119,17 +114,14 @@ public final class MaintenanceRule {
         }
         SortedMap<String, String> risks = new TreeMap<>();
         boolean onlyPolicy = true;
-        for (DeviceRow device : tables.devices().rows()) {
-            if (!device.server().equals(server)) {
-                continue;
-            }
+        for (DeviceRow device : Views.devicesOf(tables, server).toList()) {
             for (VolumeExtent at : extentsOn(device.id())) {
                 VolumeRow volume = tables.volumes().require(at.volume());
                 ExtentRow extent = tables.extents().require(at.extent());
                 int copies = remainingCopies(volume, extent);
                 if (copies < required(volume.policy(), check)) {
                     risks.computeIfAbsent(
-                            VolumeNames.of(tables, volume),
+                            Views.reference(tables, volume),
                             _ -> describe(volume, extent, copies, check));
                     onlyPolicy &=
                             copies
@@ -142,12 +134,12 @@ public final class MaintenanceRule {
         for (VolumeRow volume : leases()) {
             if (required(volume.policy(), check) > 0
                     && !canHandOver(volume)
-                    && !risks.containsKey(VolumeNames.of(tables, volume))) {
+                    && !risks.containsKey(Views.reference(tables, volume))) {
                 risks.put(
-                        VolumeNames.of(tables, volume),
+                        Views.reference(tables, volume),
                         "no other server can coordinate volume '%s'%s"
                                 .formatted(
-                                        VolumeNames.of(tables, volume),
+                                        Views.reference(tables, volume),
                                         volume.policy().key().isPresent()
                                                 ? ", which needs its master key"
                                                 : ""));
@@ -247,7 +239,7 @@ public final class MaintenanceRule {
         }
         return "volume '%s' would keep %s of %s copies and needs %s%s%s"
                 .formatted(
-                        VolumeNames.of(tables, volume),
+                        Views.reference(tables, volume),
                         copies,
                         volume.policy().mirrors(),
                         required(volume.policy(), check),

@@ -8,7 +8,6 @@ import io.ashlar.metadata.model.ExtentMembers;
 import io.ashlar.metadata.model.ExtentMembers.State;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,9 +33,7 @@ public final class MirrorStates {
     public MirrorStates(TablesView tables, LeaderView leader) {
         this.tables = tables;
         this.availability = new Availability(tables, leader);
-        for (ServerReport report : leader.reports().values()) {
-            report.load().deviceChecks().ifPresent(this::add);
-        }
+        leader.loads().forEach(load -> load.deviceChecks().ifPresent(this::add));
         hung.removeAll(availability.missing());
         missing = new HashSet<>(availability.missing());
         missing.addAll(hung);

@@ -78,13 +78,9 @@ public final class OperationRule {
 
     /** Returns the stored operations of a token. */
     public static List<OperationRow> of(TablesView tables, long token) {
-        List<OperationRow> rows = new ArrayList<>();
-        tables.operations()
-                .scan(
-                        TokenKey.first(token),
-                        TokenKey.last(token),
-                        (_, stored) -> rows.add(stored.row()));
-        return rows;
+        return tables.operations().rows(TokenKey.first(token), TokenKey.last(token)).stream()
+                .map(StoredOperation::row)
+                .toList();
     }
 
     /** Whether a process is still working on an operation. */

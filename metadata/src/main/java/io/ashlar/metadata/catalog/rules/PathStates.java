@@ -50,8 +50,8 @@ public final class PathStates {
     public PathStates(TablesView tables, LeaderView leader) {
         this(
                 tables,
-                leader.reports().values().stream()
-                        .flatMap(report -> report.load().paths().stream())
+                leader.loads()
+                        .flatMap(load -> load.paths().stream())
                         .findAny()
                         .orElse(KnownPaths.NONE));
     }

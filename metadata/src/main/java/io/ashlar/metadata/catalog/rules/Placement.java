@@ -16,7 +16,6 @@ import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.InitialMirrors;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumePolicy;
@@ -73,12 +72,9 @@ public final class Placement {
     private long seed;
     private boolean copiesCounted;
 
-    private Placement(
-            TablesView tables,
-            Set<ServerId> cutOff,
-            Avoided avoided,
-            Map<DeviceId, DeviceFill> fills,
-            Map<DeviceId, Usage> inFlight) {
+    private Placement(TablesView tables, LeaderView leader) {
+        Map<DeviceId, DeviceFill> fills = DeviceFill.of(leader);
+        Avoided avoided = leader.avoided();
         this.tables = tables;
         this.seed = tables.cluster().next().nextMirror();
         Map<DeviceId, Usage> usage = new HashMap<>();
@@ -93,7 +89,7 @@ public final class Placement {
         tables.servers().scan(servers::put);
         for (DeviceRow device : tables.devices().rows()) {
             ServerRow server = Objects.requireNonNull(servers.get(device.server()));
-            if (accepts(server, device) && !cutOff.contains(server.id())) {
+            if (accepts(server, device) && !leader.cutOff().contains(server.id())) {
                 Usage stored = usage.getOrDefault(device.id(), Usage.NONE);
                 Optional<DeviceFill> reported = Optional.ofNullable(fills.get(device.id()));
                 DeviceFill fill =
@@ -107,7 +103,8 @@ public final class Placement {
                                 server.zone(),
                                 fill,
                                 reported.filter(DeviceFill::full).isPresent(),
-                                stored.plus(inFlight.getOrDefault(device.id(), Usage.NONE)),
+                                stored.plus(
+                                        leader.inFlight().getOrDefault(device.id(), Usage.NONE)),
                                 0));
             }
         }
@@ -119,24 +116,12 @@ public final class Placement {
     }
 
     /**
-     * Creates a placement over the devices that {@linkplain #accepts can take mirrors}.
-     *
-     * @param cutOff live servers to exclude because they are partitioned from the others
-     * @param reports the heartbeat reports. The fill of a device without one is estimated
+     * Creates a placement over the devices that {@linkplain #accepts can take mirrors}, on the
+     * servers that are not cut off. It counts the space of volume creations in flight, and
+     * estimates the fill of a device without a report.
      */
-    public static Placement over(
-            TablesView tables, Set<ServerId> cutOff, Map<ServerId, ServerReport> reports) {
-        return new Placement(tables, cutOff, Avoided.NONE, DeviceFill.of(reports), Map.of());
-    }
-
-    /** Creates a placement that also counts the space of volume creations in flight. */
     public static Placement over(TablesView tables, LeaderView leader) {
-        return new Placement(
-                tables,
-                leader.cutOff(),
-                leader.avoided(),
-                DeviceFill.of(leader.reports()),
-                leader.inFlight());
+        return new Placement(tables, leader);
     }
 
     /** Stops considering a device, and returns this placement. */
@@ -284,12 +269,7 @@ public final class Placement {
         return take(policy, request).map(Candidate::device);
     }
 
-    /** Like {@link #placeOne}, for an extent whose other mirrors are these. */
-    public Optional<DeviceRow> placeBeside(VolumePolicy policy, List<MirrorId> others, long bytes) {
-        return placeBeside(policy, others, bytes, _ -> true);
-    }
-
-    /** Considers only the devices that have space. */
+    /** Like {@link #placeOne}, for an extent with these other mirrors, among devices with space. */
     public Optional<DeviceRow> placeBeside(
             VolumePolicy policy, List<MirrorId> others, long bytes, Predicate<DeviceId> hasSpace) {
         Set<ServerId> servers = new HashSet<>();

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.rules;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Role;
@@ -22,7 +21,7 @@ public final class ProtectionRule {
 
     /** Returns the stores of a volume's protected schedules, and of those from selectors. */
     public static List<String> stores(TablesView tables, String volume) {
-        return VolumeSchedules.jobs(tables, ids(tables, List.of(volume))).stream()
+        return VolumeSchedules.jobs(tables, Views.ids(tables, List.of(volume))).stream()
                 .filter(job -> isAdministrators(tables, job))
                 .map(job -> job.task().store())
                 .toList();
@@ -60,14 +59,11 @@ public final class ProtectionRule {
         return switch (command) {
             case Command.RemoveJob c -> Stream.of(c.job());
             case Command.SetSchedule c ->
-                    VolumeSchedules.samePurpose(tables, ids(tables, c.volumes()), c.settings())
+                    VolumeSchedules.samePurpose(
+                                    tables, Views.ids(tables, c.volumes()), c.settings())
                             .stream()
                             .map(Schedule::id);
             default -> Stream.empty();
         };
-    }
-
-    private static List<VolumeId> ids(TablesView tables, List<String> names) {
-        return names.stream().flatMap(name -> tables.names().get(name).stream()).toList();
     }
 }

@@ -8,7 +8,6 @@ import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -44,9 +43,8 @@ public final class QuotaRule {
     /** Reads the volumes under a prefix. */
     static Quota count(TablesView tables, String prefix) {
         Quota used = Quota.NONE;
-        for (Map.Entry<String, VolumeId> name :
-                tables.names().page(prefix, prefix + Character.MAX_VALUE, Integer.MAX_VALUE)) {
-            used = used.plus(new Quota(tables.volumes().require(name.getValue()).sizeBytes(), 1));
+        for (VolumeId id : tables.names().rows(prefix, prefix + Character.MAX_VALUE)) {
+            used = used.plus(new Quota(tables.volumes().require(id).sizeBytes(), 1));
         }
         return used;
     }

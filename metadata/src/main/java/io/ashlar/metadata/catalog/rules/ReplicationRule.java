@@ -196,7 +196,7 @@ public final class ReplicationRule {
     public static Optional<Answer.Rejected> obstacle(
             TablesView tables, Optional<ReplicationRow> before, ReplicationRow next) {
         for (VolumeId id : next.volumes()) {
-            Optional<VolumeRow> volume = tables.volumes().get(id).filter(row -> row.live());
+            Optional<VolumeRow> volume = tables.volumes().get(id).filter(VolumeRow::live);
             Optional<String> reason =
                     volume.isEmpty()
                             ? Optional.of("a volume of the group was deleted")

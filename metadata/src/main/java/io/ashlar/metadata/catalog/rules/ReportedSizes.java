@@ -5,7 +5,6 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.MirrorSpace;
 import io.ashlar.metadata.model.ServerReport;
-import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.Map;
@@ -78,7 +77,7 @@ final class ReportedSizes {
         long mirrors = -report.load().mirrors().size();
         for (ServerReport.DeviceSpace space : report.devices()) {
             bytes += space.usedBytes();
-            mirrors += tables.usage().get(space.device()).orElse(Usage.NONE).mirrors();
+            mirrors += Views.usage(tables, space.device()).mirrors();
         }
         for (var size : report.load().mirrors()) {
             bytes -= size.allocatedBytes();

@@ -101,7 +101,7 @@ public final class SourceRule {
         return new SourceStatus(
                 row,
                 state(tables, row),
-                volume.map(found -> VolumeNames.of(tables, found)).orElse(""),
+                volume.map(found -> Views.reference(tables, found)).orElse(""),
                 volume.map(VolumeRow::extentBytes).orElse(0L),
                 runner(tables, row).map(RunnerRow::name).orElse(""),
                 volume.flatMap(found -> found.lease().holder())

@@ -4,7 +4,6 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.MirrorSpace;
@@ -55,11 +54,8 @@ public final class SpaceAccounts {
             TablesView tables, Map<ServerId, ServerReport> reports, List<DeviceId> devices) {
         Map<ExtentId, Integer> copies = new HashMap<>();
         for (DeviceId device : devices) {
-            tables.placed()
-                    .scan(
-                            DeviceMirror.first(device),
-                            DeviceMirror.last(device),
-                            (_, at) -> copies.merge(at.extent(), 1, Integer::sum));
+            Views.scanMirrors(
+                    tables, device, (_, at) -> copies.merge(at.extent(), 1, Integer::sum));
         }
         return new SpaceAccounts(tables, reports, Optional.of(copies));
     }

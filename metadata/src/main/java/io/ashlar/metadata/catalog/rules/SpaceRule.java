@@ -10,7 +10,6 @@ import io.ashlar.metadata.model.DrillVolume;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.MirrorMove;
-import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerReport.DeviceSpace;
 import io.ashlar.metadata.model.SpaceDemand;
 import io.ashlar.metadata.model.SpaceLimits;
@@ -58,7 +57,7 @@ public final class SpaceRule {
 
     private final TablesView tables;
     private final ReportedSizes sizes;
-    private final Map<DeviceId, DeviceSpace> spaces = new HashMap<>();
+    private final Map<DeviceId, DeviceSpace> spaces;
     private final Map<Work, Map<DeviceId, Long>> reserved = new EnumMap<>(Work.class);
     private final Set<Copy> copying = new HashSet<>();
     private final Map<VolumeId, Long> grantedFlattens = new HashMap<>();
@@ -68,9 +67,7 @@ public final class SpaceRule {
     private SpaceRule(TablesView tables, LeaderView leader, Set<ExtentId> asking) {
         this.tables = tables;
         this.sizes = new ReportedSizes(tables, leader.reports());
-        for (ServerReport report : leader.reports().values()) {
-            report.devices().forEach(space -> spaces.put(space.device(), space));
-        }
+        this.spaces = leader.spaces();
         if (!spaces.isEmpty()) {
             reserveRewrites(asking);
             DrillRule.running(tables)
@@ -78,8 +75,8 @@ public final class SpaceRule {
             Views.unsettled(tables, MAX_UNSETTLED)
                     .forEach(at -> reserveCopies(tables.extents().require(at.getKey())));
         }
-        leader.reports().values().stream()
-                .flatMap(report -> report.load().demand().flattens().stream())
+        leader.loads()
+                .flatMap(load -> load.demand().flattens().stream())
                 .sorted(
                         Comparator.comparing((SpaceDemand.Flatten flatten) -> !flatten.running())
                                 .thenComparing(SpaceDemand.Flatten::volume))

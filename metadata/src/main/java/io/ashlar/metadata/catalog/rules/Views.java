@@ -7,6 +7,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
@@ -16,6 +17,9 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotLabels;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.Usage;
+import io.ashlar.metadata.model.VolumeExtent;
+import io.ashlar.metadata.model.VolumeReference;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.table.Schema;
@@ -25,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -169,13 +174,7 @@ public final class Views {
 
     /** Returns all snapshots of a volume, oldest first. */
     public static List<SnapshotRow> snapshots(TablesView tables, VolumeId volume) {
-        List<SnapshotRow> rows = new ArrayList<>();
-        tables.snapshots()
-                .scan(
-                        SnapshotKey.first(volume),
-                        SnapshotKey.last(volume),
-                        (_, row) -> rows.add(row));
-        return rows;
+        return tables.snapshots().rows(SnapshotKey.first(volume), SnapshotKey.last(volume));
     }
 
     /** Returns the snapshots of a volume that are not deleted. */
@@ -225,7 +224,7 @@ public final class Views {
     }
 
     public static boolean holdsMirrors(TablesView tables, DeviceId device) {
-        return tables.usage().get(device).filter(usage -> usage.mirrors() > 0).isPresent();
+        return usage(tables, device).mirrors() > 0;
     }
 
     /**
@@ -242,5 +241,37 @@ public final class Views {
                 .get(snapshot)
                 .map(SnapshotLabels::labels)
                 .orElse(Map.of());
+    }
+
+    /** Returns the text that names a volume to an operator ({@link VolumeReference}). */
+    public static String reference(TablesView tables, VolumeRow volume) {
+        return VolumeReference.of(volume, hasName(tables, volume));
+    }
+
+    /** Returns the ids of those of these volumes that exist. */
+    public static List<VolumeId> ids(TablesView tables, List<String> names) {
+        return names.stream().flatMap(name -> tables.names().get(name).stream()).toList();
+    }
+
+    /** Returns the extents of a volume. Reads them lazily. */
+    public static Stream<ExtentRow> extents(TablesView tables, VolumeRow volume) {
+        return volume.extents().stream().map(tables.extents()::require);
+    }
+
+    /** Returns the space that is allocated on a device. */
+    public static Usage usage(TablesView tables, DeviceId device) {
+        return tables.usage().get(device).orElse(Usage.NONE);
+    }
+
+    /** Visits the mirrors on a device. */
+    public static void scanMirrors(
+            TablesView tables, DeviceId device, BiConsumer<DeviceMirror, VolumeExtent> visitor) {
+        tables.placed().scan(DeviceMirror.first(device), DeviceMirror.last(device), visitor);
+    }
+
+    /** Returns the first mirrors on a device. */
+    public static List<Map.Entry<DeviceMirror, VolumeExtent>> firstMirrors(
+            TablesView tables, DeviceId device, int maximum) {
+        return tables.placed().page(DeviceMirror.first(device), DeviceMirror.last(device), maximum);
     }
 }

@@ -78,11 +78,11 @@ public final class VolumeSchedules {
     private static Stream<Long> ids(TablesView tables, List<VolumeId> volumes) {
         Set<Long> ids = new TreeSet<>();
         for (VolumeId volume : volumes) {
-            tables.table(Schema.VOLUME_SCHEDULES)
-                    .scan(
-                            new VolumeSchedule(volume, 0),
-                            new VolumeSchedule(volume, Long.MAX_VALUE),
-                            (_, id) -> ids.add(id));
+            ids.addAll(
+                    tables.table(Schema.VOLUME_SCHEDULES)
+                            .rows(
+                                    new VolumeSchedule(volume, 0),
+                                    new VolumeSchedule(volume, Long.MAX_VALUE)));
         }
         return ids.stream();
     }

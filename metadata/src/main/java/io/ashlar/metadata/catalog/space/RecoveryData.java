@@ -11,7 +11,6 @@ import io.ashlar.metadata.catalog.rules.SpaceAccounts;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
 import io.ashlar.metadata.model.DeletedVolume;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.Role;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TokenRow;
@@ -57,20 +56,16 @@ final class RecoveryData {
     List<Expendable> freeing(DeviceId device, long bytes, Predicate<SpaceOrder.Rank> permitted) {
         Set<VolumeId> volumes = new TreeSet<>();
         Set<ExtentId> extents = new HashSet<>();
-        tables.placed()
-                .scan(
-                        DeviceMirror.first(device),
-                        DeviceMirror.last(device),
-                        (key, at) -> {
-                            // An out-of-sync mirror may lack the data that the size reports show.
-                            if (tables.extents()
-                                    .require(at.extent())
-                                    .inSync()
-                                    .contains(key.mirror())) {
-                                volumes.add(at.volume());
-                                extents.add(at.extent());
-                            }
-                        });
+        Views.scanMirrors(
+                tables,
+                device,
+                (key, at) -> {
+                    // An out-of-sync mirror may lack the data that the size reports show.
+                    if (tables.extents().require(at.extent()).inSync().contains(key.mirror())) {
+                        volumes.add(at.volume());
+                        extents.add(at.extent());
+                    }
+                });
         SpaceAccounts accounts = SpaceAccounts.ofExtents(tables, leader.reports(), extents);
         PriorityQueue<Holding> largest =
                 new PriorityQueue<>(Comparator.comparingLong(Holding::bytes));

@@ -223,8 +223,8 @@ public final class SpaceOrder {
     /** Returns the devices with a retiring mirror whose replacement can be completed. */
     private Set<DeviceId> sourcesOfMoves(Availability availability) {
         Set<MirrorId> stuck = new HashSet<>(refusedCopies());
-        leader.reports().values().stream()
-                .flatMap(report -> report.load().stalled().stream())
+        leader.loads()
+                .flatMap(load -> load.stalled().stream())
                 .forEach(copy -> copy.target().ifPresent(stuck::add));
         return Views.unsettled(tables, MAX_UNSETTLED).stream()
                 .map(entry -> tables.extents().require(entry.getKey()))
@@ -246,10 +246,7 @@ public final class SpaceOrder {
     }
 
     private List<MirrorId> refusedCopies() {
-        return leader.reports().values().stream()
-                .flatMap(report -> report.load().demand().refused().stream())
-                .map(SpaceDemand.RefusedCopy::mirror)
-                .toList();
+        return leader.refusedCopies().map(SpaceDemand.RefusedCopy::mirror).toList();
     }
 
     /**

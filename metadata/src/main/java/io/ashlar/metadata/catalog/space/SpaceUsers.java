@@ -5,8 +5,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.ExtentSizes;
 import io.ashlar.metadata.catalog.rules.LeaderView;
-import io.ashlar.metadata.catalog.rules.VolumeNames;
-import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.table.TablesView;
@@ -32,17 +31,16 @@ public final class SpaceUsers {
     public Map<VolumeId, Long> bytesByVolume(DeviceId device) {
         Map<VolumeId, Long> bytes = new TreeMap<>();
         ExtentSizes sizes = new ExtentSizes(tables, leader.reports());
-        tables.placed()
-                .scan(
-                        DeviceMirror.first(device),
-                        DeviceMirror.last(device),
-                        (key, at) ->
-                                sizes.find(key.mirror())
-                                        .ifPresent(space ->
-                                                bytes.merge(
-                                                        at.volume(),
-                                                        space.bytes() - space.savedBytes(),
-                                                        Long::sum)));
+        Views.scanMirrors(
+                tables,
+                device,
+                (key, at) ->
+                        sizes.find(key.mirror())
+                                .ifPresent(space ->
+                                        bytes.merge(
+                                                at.volume(),
+                                                space.bytes() - space.savedBytes(),
+                                                Long::sum)));
         return bytes;
     }
 
@@ -68,7 +66,7 @@ public final class SpaceUsers {
                                 .sorted(Map.Entry.<VolumeId, Long>comparingByValue().reversed())
                                 .limit(NAMED)
                                 .map(user ->
-                                        VolumeNames.of(
+                                        Views.reference(
                                                         tables,
                                                         tables.volumes().require(user.getKey()))
                                                 + ": "

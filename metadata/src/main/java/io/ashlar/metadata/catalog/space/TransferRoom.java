@@ -10,8 +10,8 @@ import io.ashlar.metadata.catalog.rules.ExtentSizes;
 import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.catalog.rules.SpaceAccounts;
 import io.ashlar.metadata.catalog.rules.SpaceRule;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.catalog.rules.VolumeSpace;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.replication.ExtentReservation;
 import io.ashlar.metadata.table.Schema;
 import io.ashlar.metadata.table.TablesView;
@@ -94,23 +94,22 @@ public final class TransferRoom {
         ExtentSizes sizes = new ExtentSizes(tables, leader.reports());
         Map<VolumeId, Long> stored = new HashMap<>();
         Set<ExtentId> extents = new HashSet<>();
-        tables.placed()
-                .scan(
-                        DeviceMirror.first(device.id()),
-                        DeviceMirror.last(device.id()),
-                        (key, at) -> {
-                            if (tables.table(Schema.REPLICATED).get(at.volume()).isPresent()) {
-                                long counted =
-                                        sizes.find(key.mirror())
-                                                .map(space -> space.bytes() - space.savedBytes())
-                                                .orElse(0L);
-                                stored.merge(
-                                        at.volume(),
-                                        Math.max(counted, allocated.getOrDefault(key.mirror(), 0L)),
-                                        Long::sum);
-                                extents.add(at.extent());
-                            }
-                        });
+        Views.scanMirrors(
+                tables,
+                device.id(),
+                (key, at) -> {
+                    if (tables.table(Schema.REPLICATED).get(at.volume()).isPresent()) {
+                        long counted =
+                                sizes.find(key.mirror())
+                                        .map(space -> space.bytes() - space.savedBytes())
+                                        .orElse(0L);
+                        stored.merge(
+                                at.volume(),
+                                Math.max(counted, allocated.getOrDefault(key.mirror(), 0L)),
+                                Long::sum);
+                        extents.add(at.extent());
+                    }
+                });
         SpaceAccounts accounts = SpaceAccounts.ofExtents(tables, leader.reports(), extents);
         return stored.entrySet().stream()
                 .mapToLong(each -> {
