@@ -1,5 +1,9 @@
 package io.ashlar.metadata.catalog;
 
+import static io.ashlar.metadata.catalog.history.ClusterEvents.known;
+import static io.ashlar.metadata.catalog.history.ClusterEvents.ofDevice;
+import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
+
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
@@ -9,7 +13,6 @@ import io.ashlar.metadata.catalog.apply.Applier;
 import io.ashlar.metadata.catalog.apply.Outcome;
 import io.ashlar.metadata.catalog.apply.Renumbering;
 import io.ashlar.metadata.catalog.history.DrillClusterEvents;
-import io.ashlar.metadata.catalog.history.HostKeyClusterEvents;
 import io.ashlar.metadata.catalog.history.JobClusterEvents;
 import io.ashlar.metadata.catalog.history.MoveClusterEvents;
 import io.ashlar.metadata.catalog.history.OlderClusterEvents;
@@ -39,6 +42,7 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.TokenRow;
 import io.ashlar.metadata.model.VolumeSetting;
 import io.ashlar.metadata.model.VolumeSettings;
 import io.ashlar.metadata.table.Schema;
@@ -119,7 +123,7 @@ public final class Chronicle {
         NewsRow numbered =
                 new NewsRow(
                         range.next(),
-                        row.atMillis(),
+                        atMillis,
                         row.kind(),
                         row.volume(),
                         row.server(),
@@ -184,32 +188,24 @@ public final class Chronicle {
                         : volume(kind, name(id), 0);
             }
             case Event.SnapshotDeleted e -> snapshot(e);
-            case Event.SnapshotGivenUp e -> givenUp(e);
+            case Event.SnapshotGivenUp e ->
+                    snapshot(NewsKind.SNAPSHOT_FAILED, e.volume(), e.snapshot(), e.reason());
             case Event.SnapshotExpired e -> expired(e);
             case Event.ScheduleFailed e -> failed(e);
-            case Event.SelectorSet e -> SelectorClusterEvents.set(e, atMillis);
+            case Event.SelectorSet e -> SelectorClusterEvents.set(e);
             case Event.StoreSet e -> storeSet(e.row().name());
             case Event.StoreRemoved e -> store(e.name(), "removed");
-            case Event.SelectorRemoved e -> SelectorClusterEvents.removed(tables, e, atMillis);
-            case Event.SelectorsApplied e -> SelectorClusterEvents.applied(tables, e, atMillis);
-            case Event.ScheduleSet e -> JobClusterEvents.watch(tables, e.schedule().id(), atMillis);
+            case Event.SelectorRemoved e -> SelectorClusterEvents.removed(tables, e);
+            case Event.SelectorsApplied e -> SelectorClusterEvents.applied(tables, e);
+            case Event.ScheduleSet e -> JobClusterEvents.watch(tables, e.schedule().id());
 
-            case Event.JobRemoved e -> JobClusterEvents.watch(tables, e.job(), atMillis);
-            case Event.JobNotStarted e -> JobClusterEvents.watch(tables, e.job(), atMillis);
-            case Event.JobEnded e -> JobClusterEvents.watch(tables, e.job(), atMillis);
+            case Event.JobRemoved e -> JobClusterEvents.watch(tables, e.job());
+            case Event.JobNotStarted e -> JobClusterEvents.watch(tables, e.job());
+            case Event.JobEnded e -> JobClusterEvents.watch(tables, e.job());
             case Event.RunnerRemoved e -> runnerRemoved(e);
 
             case Event.DrillEnded e ->
-                    DrillClusterEvents.watch(tables, DrillRule.running(tables, e.run()), atMillis);
-            case Event.DrillRequested _,
-                    Event.DrillStarted _,
-                    Event.DrillVolumeCreated _,
-                    Event.DrillVolumeDeleted _ ->
-                    NOTHING;
-            case Event.JobRequested _ -> NOTHING;
-            case Event.JobStarted _ -> NOTHING;
-            case Event.BackupRecorded _ -> NOTHING;
-            case Event.RunnerRegistered _ -> NOTHING;
+                    DrillClusterEvents.watch(tables, DrillRule.running(tables, e.run()));
             case Event.LeaseGranted e -> granted(e);
             case Event.MembersChanged e -> members(e);
             case Event.MirrorsRolledBack e -> rolledBack(e);
@@ -234,54 +230,15 @@ public final class Chronicle {
             case Event.DeviceReported e -> devices(e.server());
             case Event.DeviceRemoved e -> devices(e.server());
             case Event.SettingsChanged _, Event.BalancerSwitched _, Event.DeletionConfigured _ ->
-                    () -> List.of(row(NewsKind.SETTINGS_CHANGED, "", "", "", 0, ""));
-            case Event.ClusterFormed _, Event.VersionRaised _ -> NOTHING;
-            case Event.LeaseReleased _ -> NOTHING;
-            case Event.FlushesRecorded _, Event.IdleExtentsRecorded _ -> NOTHING;
-            case Event.MirrorsPlanned e -> MoveClusterEvents.ended(tables, e, atMillis);
-            case Event.MovesStarted _ -> NOTHING;
-            case Event.DeviceDraining e -> MoveClusterEvents.draining(tables, e, atMillis);
-            case Event.SnapshotsPlanned _ -> NOTHING;
-            case Event.SnapshotTaken _ -> NOTHING;
-            case Event.SnapshotAdvanced _ -> NOTHING;
+                    cluster(NewsKind.SETTINGS_CHANGED, 0, "");
+            case Event.MirrorsPlanned e -> MoveClusterEvents.ended(tables, e);
+            case Event.DeviceDraining e -> MoveClusterEvents.draining(tables, e);
 
-            case Event.ScheduleRemoved _ -> NOTHING;
-            case Event.ScheduleFired _ -> NOTHING;
             case Event.CreatedFromSource e -> watch(e.creation());
-            case Event.SourceChanged _ -> NOTHING;
             case Event.OriginLeft e -> sourceEnded(e.volume(), "copied");
             case Event.SourceAbandoned e -> sourceEnded(e.volume(), "abandoned");
-            case Event.FlattenRequested _ -> NOTHING;
-            case Event.VolumeTrimmed _ -> NOTHING;
-            case Event.VolumePublished _ -> NOTHING;
-            case Event.SnapshotPublished _ -> NOTHING;
-            case Event.NvmeAdvertised _ -> NOTHING;
-            case Event.VolumeConfigured _ -> NOTHING;
-            case Event.VolumeRenamed e ->
-                    e.from().equals(e.to())
-                            ? NOTHING
-                            : () ->
-                                    List.of(
-                                            row(
-                                                    NewsKind.VOLUME_RENAMED,
-                                                    e.to(),
-                                                    "",
-                                                    "",
-                                                    0,
-                                                    e.from()));
-            case Event.ReplicaRenamed e ->
-                    e.from().equals(e.to())
-                            ? NOTHING
-                            : () ->
-                                    List.of(
-                                            row(
-                                                    NewsKind.VOLUME_RENAMED,
-                                                    e.to(),
-                                                    "",
-                                                    "",
-                                                    0,
-                                                    e.from()));
-            case Event.VolumeLabelled _, Event.SnapshotLabelled _ -> NOTHING;
+            case Event.VolumeRenamed e -> renamed(e.from(), e.to());
+            case Event.ReplicaRenamed e -> renamed(e.from(), e.to());
             case Event.PointsDropped(Event.ReplicationChanged change, String text) ->
                     () ->
                             List.of(
@@ -293,45 +250,78 @@ public final class Chronicle {
                                             0,
                                             text));
             case Event.ReplicationChanged e ->
-                    ReplicationClusterEvents.watch(tables, e.row().name(), atMillis);
+                    ReplicationClusterEvents.watch(tables, e.row().name());
             case Event.ReplicationRevised e ->
-                    ReplicationClusterEvents.watch(tables, e.row().name(), atMillis);
-            case Event.ReplicationDeleted e ->
-                    ReplicationClusterEvents.watch(tables, e.name(), atMillis);
-            case Event.RemoteChanged _,
-                    Event.IdleRecorded _,
-                    Event.IdentityAdopted _,
-                    Event.PeerSettingsRecorded _ ->
-                    NOTHING;
-            case Event.TokenCreated e -> TokenClusterEvents.created(e, atMillis);
-            case Event.MachinesChanged e -> machinesChanged(e.text(), atMillis);
-            case Event.JoinTokensChanged e -> machinesChanged(e.text(), atMillis);
-            case Event.HostKeyChanged e -> () -> List.of(HostKeyClusterEvents.changed(e, atMillis));
-            case Event.TokenRenewed _ -> NOTHING;
-            case Event.TokenRevoked e -> TokenClusterEvents.revoked(tables, e, atMillis);
-            case Event.Delegated e ->
-                    TokenClusterEvents.delegated(tables, e, watch(e.change()), atMillis);
+                    ReplicationClusterEvents.watch(tables, e.row().name());
+            case Event.ReplicationDeleted e -> ReplicationClusterEvents.watch(tables, e.name());
+            case Event.TokenCreated e ->
+                    cluster(NewsKind.TOKEN_CREATED, e.token().expiresAtMillis(), e.token().name());
+            case Event.MachinesChanged e -> cluster(NewsKind.MACHINES_CHANGED, 0, e.text());
+            case Event.JoinTokensChanged e -> cluster(NewsKind.MACHINES_CHANGED, 0, e.text());
+            case Event.HostKeyChanged e -> hostKey(e);
+            case Event.TokenRevoked e ->
+                    cluster(
+                            NewsKind.TOKEN_REVOKED,
+                            0,
+                            tables.tokens().get(e.token()).map(TokenRow::name).orElse(""));
+            case Event.Delegated e -> TokenClusterEvents.delegated(tables, e, watch(e.change()));
             case Event.Conditional e -> watch(e.change());
-            case Event.RequestRecorded _ -> NOTHING;
-            case Event.OperationStarted _ -> NOTHING;
-            case Event.OperationUpdated _, Event.OperationCancelled _ -> NOTHING;
-            case Event.RewriteUpdated e -> RewriteClusterEvents.updated(tables, e, atMillis);
-            case Event.RewriteEnded e -> RewriteClusterEvents.ended(tables, e, atMillis);
-            case Event.RewriteStarted _, Event.SnapshotHeld _, Event.HoldReleased _ -> NOTHING;
-            case Event.CertificatesReported _, Event.JobProtected _, Event.RequestsExpired _ ->
-                    NOTHING;
-            case Event.DeviceClassSet _ -> NOTHING;
-            case Event.ReceiverAdded _,
+            case Event.RewriteUpdated e -> RewriteClusterEvents.updated(tables, e);
+            case Event.RewriteEnded e -> RewriteClusterEvents.ended(tables, e);
+            case Event.BackupRecorded _,
+                    Event.CertificatesReported _,
+                    Event.ClusterFormed _,
+                    Event.DeliveryRecorded _,
+                    Event.DeviceClassSet _,
+                    Event.DrillRequested _,
+                    Event.DrillStarted _,
+                    Event.DrillVolumeCreated _,
+                    Event.DrillVolumeDeleted _,
+                    Event.FlattenRequested _,
+                    Event.FlushesRecorded _,
+                    Event.HoldReleased _,
+                    Event.IdentityAdopted _,
+                    Event.IdleExtentsRecorded _,
+                    Event.IdleRecorded _,
+                    Event.JobProtected _,
+                    Event.JobRequested _,
+                    Event.JobStarted _,
+                    Event.LeaseReleased _,
+                    Event.MovesStarted _,
+                    Event.NvmeAdvertised _,
+                    Event.OperationCancelled _,
+                    Event.OperationStarted _,
+                    Event.OperationUpdated _,
+                    Event.PeerSettingsRecorded _,
+                    Event.ReceiverAdded _,
                     Event.ReceiverRemoved _,
                     Event.ReceiverTestRequested _,
-                    Event.DeliveryRecorded _ ->
+                    Event.RemoteChanged _,
+                    Event.RequestRecorded _,
+                    Event.RequestsExpired _,
+                    Event.RewriteStarted _,
+                    Event.RunnerRegistered _,
+                    Event.ScheduleFired _,
+                    Event.ScheduleRemoved _,
+                    Event.SnapshotAdvanced _,
+                    Event.SnapshotHeld _,
+                    Event.SnapshotLabelled _,
+                    Event.SnapshotPublished _,
+                    Event.SnapshotTaken _,
+                    Event.SnapshotsPlanned _,
+                    Event.SourceChanged _,
+                    Event.TokenRenewed _,
+                    Event.VersionRaised _,
+                    Event.VolumeConfigured _,
+                    Event.VolumeLabelled _,
+                    Event.VolumePublished _,
+                    Event.VolumeTrimmed _ ->
                     NOTHING;
         };
     }
 
-    private NewsRow row(
-            NewsKind kind, String volume, String server, String other, long count, String text) {
-        return new NewsRow(0, atMillis, kind, volume, server, other, count, text);
+    private Supplier<List<NewsRow>> cluster(NewsKind kind, long count, String text) {
+        return () -> List.of(row(kind, "", "", "", count, text));
     }
 
     private Supplier<List<NewsRow>> volume(NewsKind kind, String volume, long count) {
@@ -347,18 +337,36 @@ public final class Chronicle {
     }
 
     private Supplier<List<NewsRow>> store(String name, String change) {
-        String text = "backup store " + name + " was " + change;
-        return () -> List.of(row(NewsKind.STORE_CHANGED, "", "", "", 0, text));
+        return cluster(NewsKind.STORE_CHANGED, 0, "backup store " + name + " was " + change);
+    }
+
+    private Supplier<List<NewsRow>> hostKey(Event.HostKeyChanged e) {
+        String change =
+                e.expected().isEmpty()
+                        ? "created"
+                        : e.next()
+                                .map(row -> row.confirmed() ? "confirmed" : "rotated")
+                                .orElse("removed");
+        return cluster(
+                NewsKind.HOST_KEY_CHANGED,
+                0,
+                "the key of NVMe host " + e.host() + " was " + change);
+    }
+
+    private Supplier<List<NewsRow>> renamed(String from, String to) {
+        return from.equals(to)
+                ? NOTHING
+                : () -> List.of(row(NewsKind.VOLUME_RENAMED, to, "", "", 0, from));
     }
 
     private Supplier<List<NewsRow>> runnerRemoved(Event.RunnerRemoved e) {
         Supplier<List<NewsRow>> backup =
                 tables.runners()
                         .get(e.runner())
-                        .map(runner -> JobClusterEvents.watch(tables, runner.job(), atMillis))
+                        .map(runner -> JobClusterEvents.watch(tables, runner.job()))
                         .orElse(NOTHING);
         Supplier<List<NewsRow>> drill =
-                DrillClusterEvents.watch(tables, DrillRule.ofRunner(tables, e.runner()), atMillis);
+                DrillClusterEvents.watch(tables, DrillRule.ofRunner(tables, e.runner()));
         return () -> Stream.concat(backup.get().stream(), drill.get().stream()).toList();
     }
 
@@ -382,7 +390,7 @@ public final class Chronicle {
 
     /** Records the deletion of a snapshot, unless it was only planned and never taken. */
     private Supplier<List<NewsRow>> snapshot(Event.SnapshotDeleted e) {
-        List<NewsRow> news =
+        return known(
                 Views.snapshot(tables, e.volume(), e.snapshot())
                         .filter(SnapshotRow::taken)
                         .map(snapshot ->
@@ -392,14 +400,7 @@ public final class Chronicle {
                                         "",
                                         "",
                                         0,
-                                        snapshot.name()))
-                        .stream()
-                        .toList();
-        return () -> news;
-    }
-
-    private Supplier<List<NewsRow>> givenUp(Event.SnapshotGivenUp e) {
-        return snapshot(NewsKind.SNAPSHOT_FAILED, e.volume(), e.snapshot(), e.reason());
+                                        snapshot.name())));
     }
 
     /**
@@ -420,14 +421,15 @@ public final class Chronicle {
 
     /** Records repeated failures with the same reason only once. */
     private Supplier<List<NewsRow>> failed(Event.ScheduleFailed e) {
-        return tables.schedules()
-                .get(e.schedule())
-                .filter(row -> !row.failure().equals(e.reason()))
-                .filter(row -> !SelectorRule.isFailureKnown(tables, row.id(), row.volumes()))
-                .map(row -> name(row.volumes().getFirst()))
-                .<Supplier<List<NewsRow>>>map(volume ->
-                        () -> List.of(row(NewsKind.SCHEDULE_FAILED, volume, "", "", 0, e.reason())))
-                .orElse(NOTHING);
+        return known(
+                tables.schedules()
+                        .get(e.schedule())
+                        .filter(row -> !row.failure().equals(e.reason()))
+                        .filter(row ->
+                                !SelectorRule.isFailureKnown(tables, row.id(), row.volumes()))
+                        .map(row -> name(row.volumes().getFirst()))
+                        .map(volume ->
+                                row(NewsKind.SCHEDULE_FAILED, volume, "", "", 0, e.reason())));
     }
 
     private String name(VolumeId volume) {
@@ -470,35 +472,19 @@ public final class Chronicle {
     }
 
     private Supplier<List<NewsRow>> slow(Event.DeviceSlowChanged e) {
-        return () -> {
-            DeviceRow device = tables.devices().require(e.device());
-            return List.of(
-                    row(
-                            e.slow() ? NewsKind.DEVICE_SLOW : NewsKind.DEVICE_NO_LONGER_SLOW,
-                            "",
-                            device.server().name(),
-                            device.path(),
-                            0,
-                            e.evidence()));
-        };
+        NewsKind kind = e.slow() ? NewsKind.DEVICE_SLOW : NewsKind.DEVICE_NO_LONGER_SLOW;
+        return known(
+                tables.devices()
+                        .get(e.device())
+                        .map(device -> ofDevice(kind, device, 0, e.evidence())));
     }
 
     private Supplier<List<NewsRow>> rolledBack(Event.MirrorsRolledBack e) {
-        List<NewsRow> news =
-                tables
-                        .devices()
+        int mirrors = e.mirrors().size();
+        return known(
+                tables.devices()
                         .get(e.device())
-                        .map(device ->
-                                row(
-                                        NewsKind.DEVICE_ROLLED_BACK,
-                                        "",
-                                        device.server().name(),
-                                        device.path(),
-                                        e.mirrors().size(),
-                                        ""))
-                        .stream()
-                        .toList();
-        return () -> news;
+                        .map(device -> ofDevice(NewsKind.DEVICE_ROLLED_BACK, device, mirrors, "")));
     }
 
     private String server(MirrorId mirror) {
@@ -578,29 +564,23 @@ public final class Chronicle {
             Map<String, DeviceRow> now = devicesOf(server);
             before.forEach((id, row) -> {
                 if (!now.containsKey(id)) {
-                    rows.add(device(NewsKind.DEVICE_REMOVED, row));
+                    rows.add(ofDevice(NewsKind.DEVICE_REMOVED, row, 0, ""));
                 }
             });
-            now.forEach((id, row) -> {
-                Optional<DeviceState> old =
-                        Optional.ofNullable(before.get(id)).map(DeviceRow::state);
-                if (old.isEmpty()) {
-                    rows.add(device(NewsKind.DEVICE_ADDED, row));
-                } else if (old.get() != row.state()) {
-                    rows.add(
-                            device(
-                                    row.state() == DeviceState.FAILED
-                                            ? NewsKind.DEVICE_FAILED
-                                            : NewsKind.DEVICE_RETURNED,
-                                    row));
+            for (DeviceRow row : now.values()) {
+                DeviceRow old = before.get(row.id().toString());
+                if (old == null) {
+                    rows.add(ofDevice(NewsKind.DEVICE_ADDED, row, 0, ""));
+                } else if (old.state() != row.state()) {
+                    NewsKind kind =
+                            row.state() == DeviceState.FAILED
+                                    ? NewsKind.DEVICE_FAILED
+                                    : NewsKind.DEVICE_RETURNED;
+                    rows.add(ofDevice(kind, row, 0, ""));
                 }
-            });
+            }
             return rows;
         };
-    }
-
-    private NewsRow device(NewsKind kind, DeviceRow device) {
-        return row(kind, "", device.server().name(), device.path(), 0, "");
     }
 
     /** Sorts by the id as text, so that the order is the same on every metadata peer. */
@@ -610,13 +590,8 @@ public final class Chronicle {
         return devices;
     }
 
-    private static Supplier<List<NewsRow>> machinesChanged(String text, long atMillis) {
-        return () ->
-                List.of(new NewsRow(0, atMillis, NewsKind.MACHINES_CHANGED, "", "", "", 0, text));
-    }
-
     private Supplier<List<NewsRow>> sourceEnded(VolumeId volume, String how) {
-        List<NewsRow> news =
+        return known(
                 SourceRule.of(tables, volume)
                         .map(source ->
                                 row(
@@ -625,9 +600,6 @@ public final class Chronicle {
                                         "",
                                         how,
                                         0,
-                                        source.description()))
-                        .stream()
-                        .toList();
-        return () -> news;
+                                        source.description())));
     }
 }

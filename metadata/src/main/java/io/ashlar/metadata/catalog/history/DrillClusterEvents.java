@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog.history;
 
+import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
+
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DrillRow;
 import io.ashlar.metadata.model.JobRow;
@@ -27,15 +29,14 @@ public final class DrillClusterEvents {
      * Reads a running drill before the event that ends it is applied. The returned supplier is
      * called after that event.
      */
-    public static Supplier<List<NewsRow>> watch(
-            TablesView tables, Optional<DrillRow> running, long atMillis) {
+    public static Supplier<List<NewsRow>> watch(TablesView tables, Optional<DrillRow> running) {
         return () ->
                 running
                         .flatMap(before ->
                                 tables.table(Schema.DRILLS)
                                         .get(before.job())
                                         .filter(after -> isRecorded(before, after)))
-                        .map(after -> row(tables, after, atMillis))
+                        .map(after -> event(tables, after))
                         .stream()
                         .toList();
     }
@@ -52,12 +53,10 @@ public final class DrillClusterEvents {
                 || after.periodMillis() >= DAY_MILLIS;
     }
 
-    private static NewsRow row(TablesView tables, DrillRow drill, long atMillis) {
+    private static NewsRow event(TablesView tables, DrillRow drill) {
         JobRow job = tables.jobs().require(drill.job());
         boolean failed = drill.state().failures() > 0;
-        return new NewsRow(
-                0,
-                atMillis,
+        return row(
                 failed ? NewsKind.DRILL_FAILED : NewsKind.DRILL_SUCCEEDED,
                 Views.name(tables, job.volumes().getFirst()),
                 "",

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.catalog.history;
 
+import static io.ashlar.metadata.catalog.history.ClusterEvents.known;
+import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
+
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.JobRow;
@@ -29,7 +32,7 @@ public final class JobClusterEvents {
      * Reads a job before an event is applied. The returned supplier, called after the event,
      * compares the job with that state and returns the cluster events to record.
      */
-    public static Supplier<List<NewsRow>> watch(TablesView tables, long id, long atMillis) {
+    public static Supplier<List<NewsRow>> watch(TablesView tables, long id) {
         Optional<JobRow> before = tables.jobs().get(id);
         boolean known = isFailureKnown(tables, before);
         return () -> {
@@ -40,8 +43,7 @@ public final class JobClusterEvents {
             }
             return after
                     .or(() -> before)
-                    .flatMap(job ->
-                            kind(before, after).map(kind -> row(tables, job, kind, atMillis)))
+                    .flatMap(job -> kind(before, after).map(kind -> event(tables, job, kind)))
                     .stream()
                     .toList();
         };
@@ -72,10 +74,8 @@ public final class JobClusterEvents {
         return stillWarning ? Optional.empty() : Optional.of(NewsKind.BACKUP_FAILED);
     }
 
-    private static NewsRow row(TablesView tables, JobRow job, NewsKind kind, long atMillis) {
-        return new NewsRow(
-                0,
-                atMillis,
+    private static NewsRow event(TablesView tables, JobRow job, NewsKind kind) {
+        return row(
                 kind,
                 Views.name(tables, job.volumes().getFirst()),
                 "",

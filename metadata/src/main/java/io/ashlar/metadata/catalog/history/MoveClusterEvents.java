@@ -1,5 +1,9 @@
 package io.ashlar.metadata.catalog.history;
 
+import static io.ashlar.metadata.catalog.history.ClusterEvents.known;
+import static io.ashlar.metadata.catalog.history.ClusterEvents.ofDevice;
+import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
+
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -21,32 +25,24 @@ public final class MoveClusterEvents {
     private MoveClusterEvents() {}
 
     /** Records whether a change of an extent's mirrors completes or cancels its move. */
-    public static Supplier<List<NewsRow>> ended(
-            TablesView tables, Event.MirrorsPlanned e, long atMillis) {
-        List<NewsRow> news =
-                tables
-                        .extents()
+    public static Supplier<List<NewsRow>> ended(TablesView tables, Event.MirrorsPlanned e) {
+        return known(
+                tables.extents()
                         .get(e.extent())
                         .filter(row ->
                                 row.move().isPresent()
                                         && !row.move()
                                                 .get()
                                                 .continuesWith(e.mirrors(), e.retiring()))
-                        .map(row -> ended(tables, row, e.mirrors(), atMillis))
-                        .stream()
-                        .toList();
-        return () -> news;
+                        .map(row -> ended(tables, row, e.mirrors())));
     }
 
-    private static NewsRow ended(
-            TablesView tables, ExtentRow row, List<MirrorId> remaining, long atMillis) {
+    private static NewsRow ended(TablesView tables, ExtentRow row, List<MirrorId> remaining) {
         MirrorMove move = row.move().orElseThrow();
         DeviceRow source = Views.device(tables, move.from());
         DeviceRow target = Views.device(tables, move.to());
         boolean completed = remaining.contains(move.to()) && !remaining.contains(move.from());
-        return new NewsRow(
-                0,
-                atMillis,
+        return row(
                 completed ? NewsKind.MIRROR_MOVED : NewsKind.MOVE_CANCELLED,
                 Views.name(tables, row.volume()),
                 target.server().name(),
@@ -55,28 +51,13 @@ public final class MoveClusterEvents {
                 source.server() + ":" + source.path());
     }
 
-    public static Supplier<List<NewsRow>> draining(
-            TablesView tables, Event.DeviceDraining e, long atMillis) {
-        List<NewsRow> news =
-                tables
-                        .devices()
+    public static Supplier<List<NewsRow>> draining(TablesView tables, Event.DeviceDraining e) {
+        NewsKind kind = e.draining() ? NewsKind.DEVICE_DRAINING : NewsKind.DEVICE_UNDRAINED;
+        return known(
+                tables.devices()
                         .get(e.device())
                         .filter(row -> row.draining() != e.draining())
-                        .map(row ->
-                                new NewsRow(
-                                        0,
-                                        atMillis,
-                                        e.draining()
-                                                ? NewsKind.DEVICE_DRAINING
-                                                : NewsKind.DEVICE_UNDRAINED,
-                                        "",
-                                        row.server().name(),
-                                        row.path(),
-                                        0,
-                                        ""))
-                        .stream()
-                        .toList();
-        return () -> news;
+                        .map(row -> ofDevice(kind, row, 0, "")));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.catalog.history;
 
+import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
+
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
@@ -15,7 +17,7 @@ public final class ReplicationClusterEvents {
     private ReplicationClusterEvents() {}
 
     /** Reads a group before an event, and returns what compares it afterwards. */
-    public static Supplier<List<NewsRow>> watch(TablesView tables, String name, long atMillis) {
+    public static Supplier<List<NewsRow>> watch(TablesView tables, String name) {
         Optional<ReplicationRow> before = tables.table(Schema.REPLICATIONS).get(name);
         return () -> {
             Optional<ReplicationRow> now = tables.table(Schema.REPLICATIONS).get(name);
@@ -23,16 +25,7 @@ public final class ReplicationClusterEvents {
                     Views.name(tables, now.or(() -> before).orElseThrow().volumes().getFirst());
             return text(now).equals(text(before))
                     ? List.of()
-                    : List.of(
-                            new NewsRow(
-                                    0,
-                                    atMillis,
-                                    NewsKind.REPLICATION_CHANGED,
-                                    volume,
-                                    "",
-                                    name,
-                                    0,
-                                    text(now)));
+                    : List.of(row(NewsKind.REPLICATION_CHANGED, volume, "", name, 0, text(now)));
         };
     }
 

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.catalog.history;
 
+import static io.ashlar.metadata.catalog.history.ClusterEvents.known;
+import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
+
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.NewsKind;
@@ -8,7 +11,6 @@ import io.ashlar.metadata.model.RewriteRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -19,48 +21,31 @@ public final class RewriteClusterEvents {
 
     private RewriteClusterEvents() {}
 
-    public static Supplier<List<NewsRow>> updated(
-            TablesView tables, Event.RewriteUpdated e, long atMillis) {
-        return news(
-                tables,
+    public static Supplier<List<NewsRow>> updated(TablesView tables, Event.RewriteUpdated e) {
+        return known(
                 tables.rewrites()
                         .get(e.volume())
-                        .filter(row -> !row.progress().mixed() && e.progress().mixed()),
-                NewsKind.REWRITE_STARTED,
+                        .filter(row -> !row.progress().mixed() && e.progress().mixed())
+                        .map(row -> event(tables, row, NewsKind.REWRITE_STARTED, "")));
+    }
+
+    public static Supplier<List<NewsRow>> ended(TablesView tables, Event.RewriteEnded e) {
+        String how = e.end().name().toLowerCase(Locale.ROOT);
+        return known(
+                tables.rewrites()
+                        .get(e.volume())
+                        .filter(row -> row.progress().mixed())
+                        .map(row -> event(tables, row, NewsKind.REWRITE_ENDED, how)));
+    }
+
+    private static NewsRow event(
+            TablesView tables, RewriteRow rewrite, NewsKind kind, String other) {
+        return row(
+                kind,
+                Views.name(tables, rewrite.volume()),
                 "",
-                atMillis);
-    }
-
-    public static Supplier<List<NewsRow>> ended(
-            TablesView tables, Event.RewriteEnded e, long atMillis) {
-        return news(
-                tables,
-                tables.rewrites().get(e.volume()).filter(row -> row.progress().mixed()),
-                NewsKind.REWRITE_ENDED,
-                e.end().name().toLowerCase(Locale.ROOT),
-                atMillis);
-    }
-
-    private static Supplier<List<NewsRow>> news(
-            TablesView tables,
-            Optional<RewriteRow> rewrite,
-            NewsKind kind,
-            String other,
-            long atMillis) {
-        List<NewsRow> news =
-                rewrite
-                        .map(row ->
-                                new NewsRow(
-                                        0,
-                                        atMillis,
-                                        kind,
-                                        Views.name(tables, row.volume()),
-                                        "",
-                                        other,
-                                        0,
-                                        row.source().description()))
-                        .stream()
-                        .toList();
-        return () -> news;
+                other,
+                0,
+                rewrite.source().description());
     }
 }

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.catalog.history;
 
+import static io.ashlar.metadata.catalog.history.ClusterEvents.known;
+import static io.ashlar.metadata.catalog.history.ClusterEvents.row;
+
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.catalog.rules.Views;
@@ -13,7 +16,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -24,47 +26,38 @@ public final class SelectorClusterEvents {
 
     private SelectorClusterEvents() {}
 
-    public static Supplier<List<NewsRow>> set(Event.SelectorSet e, long atMillis) {
+    public static Supplier<List<NewsRow>> set(Event.SelectorSet e) {
         return () ->
                 List.of(
-                        row(
+                        event(
                                 NewsKind.SELECTOR_SET,
                                 "",
-                                new SelectorRow(0, e.labels(), e.settings()),
-                                atMillis));
+                                new SelectorRow(0, e.labels(), e.settings())));
     }
 
-    public static Supplier<List<NewsRow>> removed(
-            TablesView tables, Event.SelectorRemoved e, long atMillis) {
-        Optional<SelectorRow> before = tables.table(Schema.SELECTORS).get(e.id());
-        return () ->
-                before
-                        .map(selector -> row(NewsKind.SELECTOR_REMOVED, "", selector, atMillis))
-                        .stream()
-                        .toList();
+    public static Supplier<List<NewsRow>> removed(TablesView tables, Event.SelectorRemoved e) {
+        return known(
+                tables.table(Schema.SELECTORS)
+                        .get(e.id())
+                        .map(selector -> event(NewsKind.SELECTOR_REMOVED, "", selector)));
     }
 
     /** Records each volume that no longer matches a selector which still exists. */
-    public static Supplier<List<NewsRow>> applied(
-            TablesView tables, Event.SelectorsApplied e, long atMillis) {
+    public static Supplier<List<NewsRow>> applied(TablesView tables, Event.SelectorsApplied e) {
         Map<VolumeId, List<Long>> before = new LinkedHashMap<>();
         e.changes()
                 .forEach(change -> before.put(change.volume(), selectors(tables, change.volume())));
         return () -> {
             List<NewsRow> rows = new ArrayList<>();
-            before.forEach((volume, old) -> {
-                List<Long> now = selectors(tables, volume);
-                old.stream()
+            for (Map.Entry<VolumeId, List<Long>> entry : before.entrySet()) {
+                List<Long> now = selectors(tables, entry.getKey());
+                String volume = Views.name(tables, entry.getKey());
+                entry.getValue().stream()
                         .filter(id -> !now.contains(id))
                         .flatMap(id -> tables.table(Schema.SELECTORS).get(id).stream())
-                        .forEach(selector ->
-                                rows.add(
-                                        row(
-                                                NewsKind.SELECTOR_UNMATCHED,
-                                                Views.name(tables, volume),
-                                                selector,
-                                                atMillis)));
-            });
+                        .map(selector -> event(NewsKind.SELECTOR_UNMATCHED, volume, selector))
+                        .forEach(rows::add);
+            }
             return rows;
         };
     }
@@ -75,8 +68,7 @@ public final class SelectorClusterEvents {
                 .toList();
     }
 
-    private static NewsRow row(NewsKind kind, String volume, SelectorRow selector, long atMillis) {
-        return new NewsRow(
-                0, atMillis, kind, volume, "", selector.text(), 0, selector.settings().purpose());
+    private static NewsRow event(NewsKind kind, String volume, SelectorRow selector) {
+        return row(kind, volume, "", selector.text(), 0, selector.settings().purpose());
     }
 }
