@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
@@ -47,7 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
 /**
  * Exports the tables as a list of rows, and builds tables from such a list. The list may have been
@@ -171,7 +172,7 @@ public final class TableCopy {
     }
 
     private static <K, V> void add(String what, Table<K, V> table, K key, V row) {
-        check(table.get(key).isEmpty(), () -> what + " " + key + " appears twice");
+        check(table.get(key).isEmpty(), "%s %s appears twice", what, key);
         table.put(key, row);
     }
 
@@ -181,7 +182,7 @@ public final class TableCopy {
      * @throws StorageException {@code INVALID}, naming an inconsistent row
      */
     public static void complete(Tables tables) {
-        check(tables.cluster().id().isPresent(), () -> "the cluster's id is missing");
+        check(tables.cluster().id().isPresent(), "the cluster's id is missing");
         // The rows may need this release, so the new group starts with its version.
         tables.putTally(tables.tally().withLevel(ClusterVersion.LATEST.level()));
         Counters next = tables.cluster().next();
@@ -193,43 +194,31 @@ public final class TableCopy {
         tables.snapshots().scan((_, snapshot) -> complete(tables, next, snapshot));
         tables.jobs().scan((_, job) -> check(tables, next, job));
         tables.runners().scan((_, runner) -> check(tables, runner));
-        tables.backups()
-                .scan((volume, _) ->
-                        check(
-                                JobRule.isAlive(tables, volume),
-                                () -> "a backup is of volume " + volume + ", which is missing"));
-        tables.rewrites()
-                .scan((volume, _) ->
-                        check(
-                                tables.volumes()
-                                        .get(volume)
-                                        .flatMap(RewriteRow::describe)
-                                        .isPresent(),
-                                () ->
-                                        "volume "
-                                                + volume
-                                                + " is missing, or is not published to its rewrite"));
+        checkKeys(
+                tables.backups(),
+                volume -> JobRule.isAlive(tables, volume),
+                "a backup is of volume %s, which is missing");
+        checkKeys(
+                tables.rewrites(),
+                volume -> tables.volumes().get(volume).flatMap(RewriteRow::describe).isPresent(),
+                "volume %s is missing, or is not published to its rewrite");
         tables.table(Schema.DRILLS).scan((_, drill) -> check(tables, drill));
-        tables.table(Schema.PROTECTED_JOBS)
-                .scan((job, _) ->
-                        check(
-                                tables.jobs().get(job).isPresent(),
-                                () -> "protected job " + job + " is missing"));
-        tables.table(Schema.SNAPSHOT_LABELS)
-                .scan((key, _) ->
-                        check(
-                                tables.snapshots().get(key).isPresent(),
-                                () -> "labelled snapshot " + key + " is missing"));
-        tables.table(Schema.IDENTITIES)
-                .scan((volume, _) ->
-                        check(
-                                tables.volumes().get(volume).isPresent(),
-                                () -> "an identity is of volume " + volume + ", which is missing"));
-        tables.table(Schema.CALENDARS)
-                .scan((id, _) ->
-                        check(
-                                VolumeSchedules.find(tables, id).isPresent(),
-                                () -> "schedule " + id + " has a calendar, but is missing"));
+        checkKeys(
+                tables.table(Schema.PROTECTED_JOBS),
+                job -> tables.jobs().get(job).isPresent(),
+                "protected job %s is missing");
+        checkKeys(
+                tables.table(Schema.SNAPSHOT_LABELS),
+                key -> tables.snapshots().get(key).isPresent(),
+                "labelled snapshot %s is missing");
+        checkKeys(
+                tables.table(Schema.IDENTITIES),
+                volume -> tables.volumes().get(volume).isPresent(),
+                "an identity is of volume %s, which is missing");
+        checkKeys(
+                tables.table(Schema.CALENDARS),
+                id -> VolumeSchedules.find(tables, id).isPresent(),
+                "schedule %s has a calendar, but is missing");
         completeSelectors(tables, next);
         tables.table(Schema.REPLICATIONS).rows().forEach(group -> complete(tables, group));
         checkDeletions(tables);
@@ -241,16 +230,15 @@ public final class TableCopy {
     private static void completeSelectors(Tables tables, Counters next) {
         List<SelectorRow> selectors = tables.table(Schema.SELECTORS).rows();
         for (SelectorRow row : selectors) {
-            check(
-                    row.id() > 0 && row.id() < next.nextVolume(),
-                    () -> "selector " + row.id() + " has an id that was never allocated");
-            check(!row.labels().isEmpty(), () -> "selector " + row.id() + " has no labels");
+            checkAllocated("selector", row.id(), next.nextVolume());
+            check(!row.labels().isEmpty(), "selector %s has no labels", row.id());
         }
         List<SelectedVolume> selected = tables.table(Schema.SELECTED).rows();
         for (SelectedVolume row : selected) {
             check(
                     JobRule.isAlive(tables, row.volume()),
-                    () -> "selected volume " + row.volume() + " is missing");
+                    "selected volume %s is missing",
+                    row.volume());
             for (Assignment assignment : row.assignments()) {
                 long id = assignment.schedule();
                 check(
@@ -258,7 +246,9 @@ public final class TableCopy {
                                 .map(Schedule::volumes)
                                 .map(List.of(row.volume())::equals)
                                 .orElse(id < next.nextVolume()),
-                        () -> "schedule " + id + " does not belong to volume " + row.volume());
+                        "schedule %s does not belong to volume %s",
+                        id,
+                        row.volume());
             }
         }
         if (!selectors.isEmpty() || !selected.isEmpty()) {
@@ -278,12 +268,9 @@ public final class TableCopy {
                                                             .isEmpty()
                                                     == (group.state().role() == GroupRole.PRIMARY))
                             .isPresent(),
-                    () ->
-                            "volume "
-                                    + id
-                                    + " of replication group "
-                                    + group.name()
-                                    + " is missing, or its publications do not fit the role");
+                    "volume %s of replication group %s is missing, or its publications do not fit the role",
+                    id,
+                    group.name());
             add(
                     "replicated volume",
                     tables.table(Schema.REPLICATED),
@@ -293,22 +280,20 @@ public final class TableCopy {
     }
 
     private static void checkDeletions(Tables tables) {
-        tables.table(Schema.DELETED_VOLUMES)
-                .scan((key, row) ->
-                        check(
-                                DeletionRule.find(tables, row.volume()).equals(Optional.of(row)),
-                                () ->
-                                        "deleted volume "
-                                                + key
-                                                + " is missing, or is not published to "
-                                                + DeletedVolume.NODE));
-        tables.table(Schema.VOLUME_SETTINGS)
-                .scan((id, _) ->
-                        check(
-                                DeletionRule.isProtected(tables, id)
-                                        ? JobRule.isAlive(tables, id)
-                                        : tables.volumes().get(id).isPresent(),
-                                () -> "volume " + id + " has settings, but is missing"));
+        for (DeletedVolume row : tables.table(Schema.DELETED_VOLUMES).rows()) {
+            check(
+                    DeletionRule.find(tables, row.volume()).equals(Optional.of(row)),
+                    "deleted volume %s is missing, or is not published to %s",
+                    row.key(),
+                    DeletedVolume.NODE);
+        }
+        checkKeys(
+                tables.table(Schema.VOLUME_SETTINGS),
+                id ->
+                        DeletionRule.isProtected(tables, id)
+                                ? JobRule.isAlive(tables, id)
+                                : tables.volumes().get(id).isPresent(),
+                "volume %s has settings, but is missing");
     }
 
     private static void checkFormerNames(Tables tables) {
@@ -318,12 +303,9 @@ public final class TableCopy {
                     for (String name : volume.formerNames()) {
                         check(
                                 reserved.add(name) && tables.names().get(name).isEmpty(),
-                                () ->
-                                        "the former name '"
-                                                + name
-                                                + "' of volume "
-                                                + volume.id()
-                                                + " appears twice");
+                                "the former name '%s' of volume %s appears twice",
+                                name,
+                                volume.id());
                     }
                 });
     }
@@ -333,25 +315,26 @@ public final class TableCopy {
         for (ServerRow server : tables.servers().rows()) {
             check(
                     server.nvme().map(port -> slots.add(port.slot())).orElse(true),
-                    () -> "server " + server.id() + " has the NVMe slot of another server");
+                    "server %s has the NVMe slot of another server",
+                    server.id());
         }
     }
 
     private static void check(Tables tables, Counters next, JobRow job) {
-        check(
-                job.id() > 0 && job.id() < next.nextVolume(),
-                () -> "job " + job.id() + " has an id that was never allocated");
+        checkAllocated("job", job.id(), next.nextVolume());
         check(
                 !job.volumes().isEmpty()
                         && job.volumes().stream().allMatch(id -> JobRule.isAlive(tables, id)),
-                () -> "a volume of job " + job.id() + " is missing");
+                "a volume of job %s is missing",
+                job.id());
         check(
                 !job.state().running()
                         || tables.runners()
                                 .get(job.state().runner())
                                 .filter(runner -> runner.job() == job.id())
                                 .isPresent(),
-                () -> "the runner of job " + job.id() + " is missing, or has another job");
+                "the runner of job %s is missing, or has another job",
+                job.id());
     }
 
     private static void check(Tables tables, DrillRow drill) {
@@ -359,16 +342,15 @@ public final class TableCopy {
                 tables.jobs().get(drill.job()).isPresent()
                         && drill.run().stream()
                                 .allMatch(run -> tables.runners().get(run.runner()).isPresent()),
-                () -> "the job or the runner of drill " + drill.job() + " is missing");
+                "the job or the runner of drill %s is missing",
+                drill.job());
         check(
                 drill.volume().stream()
                         .allMatch(volume ->
                                 drill.state().running()
                                         && DrillRule.isTemporary(tables, volume.id())),
-                () ->
-                        "the volume of drill "
-                                + drill.job()
-                                + " is missing, or is not a temporary one");
+                "the volume of drill %s is missing, or is not a temporary one",
+                drill.job());
     }
 
     private static void check(Tables tables, RunnerRow runner) {
@@ -378,25 +360,21 @@ public final class TableCopy {
                                 .get(runner.job())
                                 .filter(job -> job.state().runner() == runner.id())
                                 .isPresent(),
-                () -> "the job of runner " + runner.name() + " is missing, or has another runner");
+                "the job of runner %s is missing, or has another runner",
+                runner.name());
     }
 
     private static void check(Tables tables, DeviceRow device) {
         check(
                 tables.servers().get(device.server()).isPresent(),
-                () ->
-                        "device "
-                                + device.id()
-                                + " is on server "
-                                + device.server()
-                                + ", which is missing");
+                "device %s is on server %s, which is missing",
+                device.id(),
+                device.server());
     }
 
     private static void complete(Tables tables, Counters next, VolumeRow volume) {
-        check(
-                volume.id().value() < next.nextVolume(),
-                () -> "volume " + volume.id() + " has an id that was never allocated");
-        check(!volume.extents().isEmpty(), () -> "volume " + volume.id() + " has no extents");
+        checkAllocated("volume", volume.id().value(), next.nextVolume());
+        check(!volume.extents().isEmpty(), "volume %s has no extents", volume.id());
         for (int i = 0; i < volume.extents().size(); i++) {
             ExtentId id = volume.extents().get(i);
             int index = i;
@@ -405,44 +383,39 @@ public final class TableCopy {
                             .get(id)
                             .filter(row -> row.volume().equals(volume.id()) && row.index() == index)
                             .isPresent(),
-                    () ->
-                            "extent "
-                                    + id
-                                    + " of volume "
-                                    + volume.id()
-                                    + " is missing, or belongs to another volume");
+                    "extent %s of volume %s is missing, or belongs to another volume",
+                    id,
+                    volume.id());
         }
         check(
                 !volume.recoverable() || DeletionRule.find(tables, volume.id()).isPresent(),
-                () -> "the record of the deletion of volume " + volume.id() + " is missing");
+                "the record of the deletion of volume %s is missing",
+                volume.id());
         if (Views.hasName(tables, volume) && DrillRule.volume(tables, volume.name()).isEmpty()) {
             add("the name", tables.names(), volume.name(), volume.id());
         }
     }
 
     private static void check(Tables tables, Counters next, ExtentRow extent) {
-        check(
-                extent.id().value() < next.nextExtent(),
-                () -> "extent " + extent.id() + " has an id that was never allocated");
+        checkAllocated("extent", extent.id().value(), next.nextExtent());
         check(
                 tables.volumes()
                         .get(extent.volume())
                         .filter(volume -> extent.index() < volume.extents().size())
                         .filter(volume -> volume.extents().get(extent.index()).equals(extent.id()))
                         .isPresent(),
-                () -> "extent " + extent.id() + " does not belong to volume " + extent.volume());
+                "extent %s does not belong to volume %s",
+                extent.id(),
+                extent.volume());
         for (MirrorId mirror : extent.mirrors()) {
             check(
                     tables.locations()
                             .get(mirror)
                             .filter(at -> at.extent().equals(extent.id()))
                             .isPresent(),
-                    () ->
-                            "mirror "
-                                    + mirror
-                                    + " of extent "
-                                    + extent.id()
-                                    + " has no location, or belongs to another extent");
+                    "mirror %s of extent %s has no location, or belongs to another extent",
+                    mirror,
+                    extent.id());
         }
     }
 
@@ -450,9 +423,7 @@ public final class TableCopy {
         Map<DeviceId, Usage> usage = new HashMap<>();
         tables.locations()
                 .scan((_, at) -> {
-                    check(
-                            at.mirror().value() < next.nextMirror(),
-                            () -> "mirror " + at.mirror() + " has an id that was never allocated");
+                    checkAllocated("mirror", at.mirror().value(), next.nextMirror());
                     long bytes = bytes(tables, at);
                     usage.merge(
                             at.device(), Usage.NONE.plus(bytes), (before, _) -> before.plus(bytes));
@@ -463,46 +434,50 @@ public final class TableCopy {
     private static long bytes(Tables tables, LocationRow at) {
         check(
                 Views.deviceOnServer(tables, at.device(), at.server()).isPresent(),
-                () ->
-                        "mirror "
-                                + at.mirror()
-                                + " is on device "
-                                + at.device()
-                                + " of server "
-                                + at.server()
-                                + ", which is missing");
+                "mirror %s is on device %s of server %s, which is missing",
+                at.mirror(),
+                at.device(),
+                at.server());
         Optional<ExtentRow> extent =
                 tables.extents()
                         .get(at.extent())
                         .filter(row -> row.mirrors().contains(at.mirror()));
         check(
                 extent.isPresent(),
-                () -> "mirror " + at.mirror() + " does not belong to extent " + at.extent());
+                "mirror %s does not belong to extent %s",
+                at.mirror(),
+                at.extent());
         ExtentRow row = extent.orElseThrow();
         return tables.volumes().require(row.volume()).extentSize(row.index());
     }
 
     private static void complete(Tables tables, Counters next, SnapshotRow snapshot) {
-        check(
-                snapshot.id().value() < next.nextVolume(),
-                () -> "snapshot " + snapshot.id() + " has an id that was never allocated");
+        checkAllocated("snapshot", snapshot.id().value(), next.nextVolume());
         check(
                 tables.volumes().get(snapshot.volume()).isPresent(),
-                () ->
-                        "snapshot "
-                                + snapshot.id()
-                                + " is of volume "
-                                + snapshot.volume()
-                                + ", which is missing");
+                "snapshot %s is of volume %s, which is missing",
+                snapshot.id(),
+                snapshot.volume());
         if (!snapshot.taken()) {
             tables.planned().put(snapshot.id(), snapshot.volume());
         }
     }
 
-    private static void check(boolean fits, Supplier<String> otherwise) {
+    @FormatMethod
+    private static void check(boolean fits, String otherwise, Object... arguments) {
         if (!fits) {
             throw new StorageException(
-                    ErrorCode.INVALID, "these tables are inconsistent: " + otherwise.get());
+                    ErrorCode.INVALID,
+                    "these tables are inconsistent: " + otherwise.formatted(arguments));
         }
+    }
+
+    private static void checkAllocated(String what, long id, long next) {
+        check(id > 0 && id < next, "%s %s has an id that was never allocated", what, id);
+    }
+
+    /** Checks that each key of a table refers to something that exists. */
+    private static <K> void checkKeys(Table<K, ?> table, Predicate<K> exists, String otherwise) {
+        table.scan((key, _) -> check(exists.test(key), "%s", otherwise.formatted(key)));
     }
 }
