@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.Conflicts;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.VolumeVersion;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
@@ -111,9 +112,10 @@ public final class Applier {
             case Event.IdleExtentsRecorded e -> IdleChanges.recorded(tables, e);
             case Event.MirrorsRolledBack e -> RollbackChanges.rolledBack(tables, e);
             case Event.MirrorsPlanned e -> MirrorChanges.planned(tables, e);
-            case Event.MovesStarted e -> MoveChanges.started(tables, e);
-            case Event.DeviceDraining e -> MoveChanges.draining(tables, e);
-            case Event.BalancerSwitched e -> MoveChanges.switched(tables, e);
+            case Event.MovesStarted e -> MirrorChanges.movesStarted(tables, e);
+            case Event.DeviceDraining e -> ServerChanges.draining(tables, e);
+            case Event.BalancerSwitched e ->
+                    put(tables, tables.cluster().withBalancerEnabled(e.enabled()));
             case Event.Overridden e -> OverrideChanges.overridden(tables, e);
             case Event.MaintenanceChanged e -> ServerChanges.maintenance(tables, e);
             case Event.ServerDraining e -> ServerChanges.draining(tables, e);
@@ -141,11 +143,14 @@ public final class Applier {
             case Event.JoinTokensChanged e -> MachineChanges.tokensChanged(tables, e);
             case Event.RequestsExpired e -> VolumeChanges.requestsExpired(tables, e);
             case Event.CertificatesReported e -> CertificateChanges.reported(tables, e);
-            case Event.SettingsChanged e -> {
-                tables.putCluster(tables.cluster().withSettings(e.settings()));
-                yield Outcome.DONE;
-            }
+            case Event.SettingsChanged e ->
+                    put(tables, tables.cluster().withSettings(e.settings()));
         };
+    }
+
+    private static Outcome put(Tables tables, ClusterRow row) {
+        tables.putCluster(row);
+        return Outcome.DONE;
     }
 
     private static Outcome formed(Tables tables, Event.ClusterFormed e) {

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
-import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.SnapshotGroups;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -67,7 +66,7 @@ final class CloneReferences {
 
     static void releaseName(Tables tables, VolumeRow volume) {
         if (ownsName(tables, volume) && !Views.hasName(tables, volume)) {
-            removeName(tables, volume);
+            VolumeChanges.removeName(tables, volume);
         }
     }
 
@@ -75,16 +74,11 @@ final class CloneReferences {
         return tables.names().get(volume.name()).equals(Optional.of(volume.id()));
     }
 
-    private static void removeName(Tables tables, VolumeRow volume) {
-        tables.names().remove(volume.name());
-        QuotaRule.charge(tables, volume.name(), -volume.sizeBytes(), -1);
-    }
-
     private static void removeIfUnused(Tables tables, SnapshotRow row) {
         if (row.heirs() > 0) {
             return;
         }
-        SnapshotChanges.end(tables, List.of(row));
+        SnapshotChanges.end(tables, row);
         release(tables, row.origin());
         VolumeRow volume = tables.volumes().require(row.volume());
         if (volume.deleted()) {
@@ -101,7 +95,7 @@ final class CloneReferences {
     static void delete(Tables tables, VolumeRow volume, boolean keepSnapshots) {
         if (!keepSnapshots && ownsName(tables, volume)) {
             // Otherwise each snapshot's deletion would search for another that keeps the name.
-            removeName(tables, volume);
+            VolumeChanges.removeName(tables, volume);
         }
         if (volume.deleted()) {
             Views.namedSnapshots(tables, volume.id()).forEach(row -> delete(tables, row));

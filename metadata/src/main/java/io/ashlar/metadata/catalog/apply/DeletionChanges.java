@@ -3,7 +3,6 @@ package io.ashlar.metadata.catalog.apply;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.DeletionRule;
-import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
@@ -121,11 +120,9 @@ final class DeletionChanges {
         }
         VolumeRow before = tables.volumes().require(e.volume());
         if (Views.hasName(tables, before)) {
-            tables.names().remove(before.name());
-            QuotaRule.charge(tables, before.name(), -before.sizeBytes(), -1);
+            VolumeChanges.removeName(tables, before);
         }
-        tables.names().put(e.name(), e.volume());
-        QuotaRule.charge(tables, e.name(), before.sizeBytes(), 1);
+        VolumeChanges.addName(tables, e.name(), before);
         tables.table(Schema.DELETED_VOLUMES).remove(row.get().key());
         RewriteChanges.countChange(tables, before);
         SavedVolumeState.restore(

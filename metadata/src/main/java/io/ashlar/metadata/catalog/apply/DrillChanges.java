@@ -124,11 +124,10 @@ final class DrillChanges {
 
     private static Outcome change(
             Tables tables, Optional<DrillRow> row, UnaryOperator<DrillRow> change) {
-        if (row.isEmpty()) {
-            return new Stale("the drill or its runner changed");
-        }
-        put(tables, change.apply(row.get()));
-        return Outcome.DONE;
+        return Outcome.change(
+                row,
+                "the drill or its runner changed",
+                before -> put(tables, change.apply(before)));
     }
 
     private static void put(Tables tables, DrillRow row) {

@@ -127,11 +127,7 @@ final class JobChanges {
     }
 
     private static <R> Outcome change(Optional<R> row, Consumer<R> write) {
-        if (row.isEmpty()) {
-            return new Stale("the job or its runner changed");
-        }
-        write.accept(row.get());
-        return Outcome.DONE;
+        return Outcome.change(row, "the job or its runner changed", write);
     }
 
     private static void put(Tables tables, JobRow job, JobState state) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.catalog.apply;
 
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.Publications.Publication;
@@ -21,11 +22,11 @@ final class LossReports {
                 && writers.size() == 1
                 && Publications.isHost(writers.getFirst().node())
                 && before.publications().of(writers.getFirst().node()).isEmpty()) {
-            before.extents().forEach(id -> end(tables, tables.extents().require(id)));
+            Views.extents(tables, before).forEach(extent -> end(tables, extent));
         }
     }
 
-    private static void end(Tables tables, ExtentRow extent) {
+    static void end(Tables tables, ExtentRow extent) {
         MemberChanges.lossReported(extent, extent.lossyActivations())
                 .ifPresent(next -> tables.extents().put(next.id(), next));
     }

@@ -1,11 +1,13 @@
 package io.ashlar.metadata.catalog.apply;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.MirrorMove;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
@@ -31,10 +33,7 @@ final class MirrorChanges {
         long bytes = volume.extentSize(row.index());
         for (MirrorId mirror : row.mirrors()) {
             if (!e.mirrors().contains(mirror)) {
-                LocationRow gone = tables.locations().require(mirror);
-                Usage usage = tables.usage().require(gone.device());
-                tables.usage().put(gone.device(), usage.minus(bytes));
-                tables.locations().remove(mirror);
+                remove(tables, mirror, bytes);
             }
         }
         e.added().forEach(location -> add(tables, location, bytes));
@@ -51,5 +50,41 @@ final class MirrorChanges {
         tables.locations().put(location.mirror(), location);
         Usage usage = Views.usage(tables, location.device());
         tables.usage().put(location.device(), usage.plus(extentBytes));
+    }
+
+    static void remove(Tables tables, MirrorId mirror, long extentBytes) {
+        DeviceId device = tables.locations().require(mirror).device();
+        tables.usage().put(device, tables.usage().require(device).minus(extentBytes));
+        tables.locations().remove(mirror);
+    }
+
+    static Outcome movesStarted(Tables tables, Event.MovesStarted e) {
+        if (!tables.cluster().next().equals(e.expected())
+                || !Views.allDevicesExist(
+                        tables, e.starts().stream().map(Event.MovesStarted.Start::added).toList())
+                || !e.starts().stream()
+                        .allMatch(start ->
+                                tables.extents()
+                                        .get(start.added().extent())
+                                        .filter(row -> row.planVersion() == start.planVersion())
+                                        .isPresent())) {
+            return new Stale("an extent, a device or the id counters changed");
+        }
+        for (Event.MovesStarted.Start start : e.starts()) {
+            LocationRow added = start.added();
+            ExtentRow row = tables.extents().require(added.extent());
+            add(tables, added, tables.volumes().require(row.volume()).extentSize(row.index()));
+            tables.extents()
+                    .put(
+                            row.id(),
+                            row.withMoveStarted(
+                                    new MirrorMove(
+                                            start.from(),
+                                            added.mirror(),
+                                            e.reason(),
+                                            start.bytes())));
+        }
+        tables.putCluster(tables.cluster().withNext(e.expected().after(e.starts().size())));
+        return Outcome.DONE;
     }
 }

@@ -2,7 +2,6 @@ package io.ashlar.metadata.catalog.apply;
 
 import io.ashlar.metadata.catalog.apply.Outcome.Applied;
 import io.ashlar.metadata.catalog.apply.Outcome.Stale;
-import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.RenameRule;
 import io.ashlar.metadata.catalog.rules.ReplicationRule;
 import io.ashlar.metadata.catalog.rules.SettingsRule;
@@ -45,10 +44,8 @@ final class NamingChanges {
         if (former.size() > RenameRule.MAX_FORMER_NAMES) {
             return new Stale("volume " + e.volume() + " has too many former names");
         }
-        tables.names().remove(e.from());
-        QuotaRule.charge(tables, e.from(), -volume.sizeBytes(), -1);
-        tables.names().put(e.to(), volume.id());
-        QuotaRule.charge(tables, e.to(), volume.sizeBytes(), 1);
+        VolumeChanges.removeName(tables, volume);
+        VolumeChanges.addName(tables, e.to(), volume);
         return put(tables, volume.withNames(e.to(), former).asOutgrown());
     }
 

@@ -44,11 +44,8 @@ final class ReceiverChanges {
     }
 
     private static Outcome change(
-            Tables tables, String name, UUID id, Consumer<ReceiverRow> change) {
-        Optional<ReceiverRow> row = ReceiverRule.find(tables, name, id);
-        row.ifPresent(change);
-        return row.isPresent()
-                ? Outcome.DONE
-                : new Outcome.Stale("receiver " + name + " was removed");
+            Tables tables, String name, UUID id, Consumer<ReceiverRow> write) {
+        return Outcome.change(
+                ReceiverRule.find(tables, name, id), "receiver " + name + " was removed", write);
     }
 }

@@ -104,10 +104,7 @@ public final class Renumbering {
 
     private Event.MovesStarted.Start start(Event.MovesStarted.Start start) {
         return new Event.MovesStarted.Start(
-                start.planVersion(),
-                start.from(),
-                locations(List.of(start.added())).getFirst(),
-                start.bytes());
+                start.planVersion(), start.from(), location(start.added()), start.bytes());
     }
 
     private List<SnapshotRow> snapshots(List<SnapshotRow> rows) {
@@ -140,14 +137,12 @@ public final class Renumbering {
     }
 
     private List<LocationRow> locations(List<LocationRow> rows) {
-        return rows.stream()
-                .map(row ->
-                        new LocationRow(
-                                mirror(row.mirror()),
-                                extent(row.extent()),
-                                row.server(),
-                                row.device()))
-                .toList();
+        return rows.stream().map(this::location).toList();
+    }
+
+    private LocationRow location(LocationRow row) {
+        return new LocationRow(
+                mirror(row.mirror()), extent(row.extent()), row.server(), row.device());
     }
 
     private List<MirrorId> mirrors(List<MirrorId> ids) {

@@ -80,7 +80,8 @@ final class ReplicationChanges {
         before.filter(previous -> !previous.volumes().equals(row.volumes()))
                 .ifPresent(previous -> changeVolumes(tables, previous, row));
         if (old.content() == ReplicationState.Content.MIXED && state.content() != old.content()) {
-            endLossReports(tables, row);
+            // A complete point has replaced any lost writes, so no flush needs to fail for them.
+            ReplicationRule.extents(tables, row).forEach(extent -> LossReports.end(tables, extent));
         }
         boolean fenced = state.role() != GroupRole.PRIMARY;
         if (fenced != (old.role() != GroupRole.PRIMARY)
@@ -100,16 +101,6 @@ final class ReplicationChanges {
                                                                 ? request(tables, row, point)
                                                                 : point))));
         return Outcome.DONE;
-    }
-
-    /**
-     * A complete point has replaced any lost writes, so no client's flush needs to fail for them.
-     */
-    private static void endLossReports(Tables tables, ReplicationRow row) {
-        ReplicationRule.extents(tables, row)
-                .forEach(extent ->
-                        MemberChanges.lossReported(extent, extent.lossyActivations())
-                                .ifPresent(next -> tables.extents().put(next.id(), next)));
     }
 
     private static void changeVolumes(Tables tables, ReplicationRow before, ReplicationRow next) {

@@ -6,7 +6,6 @@ import io.ashlar.metadata.catalog.rules.SelectorQueue;
 import io.ashlar.metadata.catalog.rules.SelectorRule;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Assignment;
-import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.SelectedVolume;
 import io.ashlar.metadata.model.SelectorRow;
 import io.ashlar.metadata.table.Schema;
@@ -25,7 +24,7 @@ final class SelectorChanges {
                 && tables.table(Schema.SELECTORS).rows().size() >= SelectorRow.MAX_SELECTORS) {
             return new Outcome.Stale("another selector was created meanwhile");
         }
-        long id = before.map(SelectorRow::id).orElseGet(() -> allocateId(tables));
+        long id = before.map(SelectorRow::id).orElseGet(() -> VolumeChanges.allocateId(tables));
         tables.table(Schema.SELECTORS).put(id, new SelectorRow(id, e.labels(), e.settings()));
         SelectorQueue.restartScan(tables);
         return Outcome.DONE;
@@ -61,7 +60,7 @@ final class SelectorChanges {
             Assignment row = planned.assignment();
             long id =
                     row.schedule() == 0 && planned.settings().isPresent()
-                            ? allocateId(tables)
+                            ? VolumeChanges.allocateId(tables)
                             : row.schedule();
             planned.settings()
                     .ifPresent(settings ->
@@ -118,11 +117,5 @@ final class SelectorChanges {
         } else {
             tables.table(Schema.SELECTED).put(volume, new SelectedVolume(volume, assignments));
         }
-    }
-
-    private static long allocateId(Tables tables) {
-        Counters next = tables.cluster().next();
-        tables.putCluster(tables.cluster().withNext(next.afterSnapshots(1)));
-        return next.nextVolume();
     }
 }

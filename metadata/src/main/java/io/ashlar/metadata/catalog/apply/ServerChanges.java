@@ -16,6 +16,7 @@ import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 
 /**
  * Applies the events that concern servers, such as registration and session expiry. They change
@@ -80,31 +81,32 @@ final class ServerChanges {
     }
 
     static Outcome slow(Tables tables, Event.DeviceSlowChanged e) {
-        Optional<DeviceRow> row =
-                tables.devices().get(e.device()).filter(d -> d.slow() != e.slow());
-        if (row.isEmpty()) {
-            return new Stale("device " + e.device() + " was changed or removed meanwhile");
-        }
-        tables.devices().put(e.device(), row.get().withSlow(e.slow()));
-        return Outcome.DONE;
+        Optional<DeviceRow> found =
+                tables.devices().get(e.device()).filter(row -> row.slow() != e.slow());
+        return changeDevice(tables, found, row -> row.withSlow(e.slow()));
     }
 
     static Outcome reported(Tables tables, Event.DeviceReported e) {
-        Optional<DeviceRow> row = Views.deviceOnServer(tables, e.device(), e.server());
-        if (row.isEmpty()) {
-            return new Stale("device " + e.device() + " is not on " + e.server());
-        }
-        tables.devices().put(e.device(), row.get().withState(e.state()));
-        return Outcome.DONE;
+        Optional<DeviceRow> found = Views.deviceOnServer(tables, e.device(), e.server());
+        return changeDevice(tables, found, row -> row.withState(e.state()));
     }
 
     static Outcome classSet(Tables tables, Event.DeviceClassSet e) {
-        Optional<DeviceRow> row = Views.deviceOnServer(tables, e.device(), e.server());
-        if (row.isEmpty()) {
-            return new Stale("device " + e.device() + " is not on " + e.server());
-        }
-        tables.devices().put(e.device(), row.get().assigned(e.deviceClass(), e.source()));
-        return Outcome.DONE;
+        Optional<DeviceRow> found = Views.deviceOnServer(tables, e.device(), e.server());
+        return changeDevice(tables, found, row -> row.assigned(e.deviceClass(), e.source()));
+    }
+
+    static Outcome draining(Tables tables, Event.DeviceDraining e) {
+        return changeDevice(
+                tables, tables.devices().get(e.device()), row -> row.withDraining(e.draining()));
+    }
+
+    private static Outcome changeDevice(
+            Tables tables, Optional<DeviceRow> found, UnaryOperator<DeviceRow> change) {
+        return Outcome.change(
+                found,
+                "the device was changed or removed meanwhile",
+                row -> tables.devices().put(row.id(), change.apply(row)));
     }
 
     static Outcome draining(Tables tables, Event.ServerDraining e) {

@@ -121,13 +121,11 @@ final class SnapshotChanges {
         return Outcome.DONE;
     }
 
-    /** Removes snapshot rows, and records their removal. */
-    static void end(Tables tables, List<SnapshotRow> snapshots) {
-        for (SnapshotRow row : snapshots) {
-            tables.snapshots().remove(row.key());
-            tables.table(Schema.SNAPSHOT_LABELS).remove(row.key());
-            tables.planned().remove(row.id());
-            EndedSnapshots.add(tables, row.key());
-        }
+    /** Removes a snapshot's rows, and records their removal. */
+    static void end(Tables tables, SnapshotRow row) {
+        tables.snapshots().remove(row.key());
+        tables.table(Schema.SNAPSHOT_LABELS).remove(row.key());
+        tables.planned().remove(row.id());
+        EndedSnapshots.add(tables, row.key());
     }
 }

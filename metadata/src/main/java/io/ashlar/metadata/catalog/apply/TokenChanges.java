@@ -9,7 +9,6 @@ import io.ashlar.metadata.catalog.rules.RequestResults;
 import io.ashlar.metadata.catalog.rules.StorageQuotaRule;
 import io.ashlar.metadata.catalog.rules.TokenRule;
 import io.ashlar.metadata.event.Event;
-import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.Receipt;
 import io.ashlar.metadata.model.TokenKey;
 import io.ashlar.metadata.model.TokenRow;
@@ -33,9 +32,7 @@ final class TokenChanges {
                                         || row.hash().equals(e.token().hash()))) {
             return new Stale("another token was created meanwhile");
         }
-        Counters next = tables.cluster().next();
-        TokenRow token = e.token().withId(next.nextVolume());
-        tables.putCluster(tables.cluster().withNext(next.afterSnapshots(1)));
+        TokenRow token = e.token().withId(VolumeChanges.allocateId(tables));
         tables.tokens().put(token.id(), token);
         if (token.metered()) {
             QuotaRule.meter(tables, token.prefix());

@@ -9,9 +9,9 @@ import io.ashlar.metadata.catalog.apply.Outcome.Stale;
 import io.ashlar.metadata.catalog.rules.QuotaRule;
 import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
-import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.List;
@@ -42,8 +42,7 @@ final class VolumeChanges {
             return new Stale("the origin of volume '" + volume.name() + "' was deleted meanwhile");
         }
         tables.requests().put(e.request(), volume.id());
-        tables.names().put(volume.name(), volume.id());
-        QuotaRule.charge(tables, volume.name(), volume.sizeBytes(), 1);
+        addName(tables, volume.name(), volume);
         add(tables, volume, e.extents(), e.locations());
         CloneReferences.acquire(tables, volume.origin());
         return new Applied(new Answer.Volume(Views.ofNew(tables, volume.id())));
@@ -68,11 +67,8 @@ final class VolumeChanges {
             Tables tables, VolumeRow volume, List<ExtentRow> extents, List<LocationRow> locations) {
         extents.forEach(extent -> tables.extents().put(extent.id(), extent));
         for (LocationRow location : locations) {
-            tables.locations().put(location.mirror(), location);
-            DeviceId device = location.device();
-            ExtentRow extent = tables.extents().require(location.extent());
-            Usage usage = Views.usage(tables, device);
-            tables.usage().put(device, usage.plus(volume.extentSize(extent.index())));
+            int index = tables.extents().require(location.extent()).index();
+            MirrorChanges.add(tables, location, volume.extentSize(index));
         }
     }
 
@@ -138,11 +134,7 @@ final class VolumeChanges {
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().require(id);
             for (MirrorId mirror : extent.mirrors()) {
-                LocationRow location = tables.locations().require(mirror);
-                Usage usage = tables.usage().require(location.device());
-                tables.usage()
-                        .put(location.device(), usage.minus(volume.extentSize(extent.index())));
-                tables.locations().remove(mirror);
+                MirrorChanges.remove(tables, mirror, volume.extentSize(extent.index()));
             }
             tables.extents().remove(id);
             IdleChanges.forget(tables, id);
@@ -151,5 +143,23 @@ final class VolumeChanges {
         SettingsChanges.put(tables, volume.id(), Map.of());
         tables.rewriteChanges().remove(volume.id());
         tables.volumes().remove(volume.id());
+    }
+
+    /** Gives a name to a volume, and charges it to the quotas that cover the name. */
+    static void addName(Tables tables, String name, VolumeRow volume) {
+        tables.names().put(name, volume.id());
+        QuotaRule.charge(tables, name, volume.sizeBytes(), 1);
+    }
+
+    static void removeName(Tables tables, VolumeRow volume) {
+        tables.names().remove(volume.name());
+        QuotaRule.charge(tables, volume.name(), -volume.sizeBytes(), -1);
+    }
+
+    /** Takes an id from the counter that volumes share with snapshots, schedules and tokens. */
+    static long allocateId(Tables tables) {
+        Counters next = tables.cluster().next();
+        tables.putCluster(tables.cluster().withNext(next.afterSnapshots(1)));
+        return next.nextVolume();
     }
 }
